@@ -302,6 +302,7 @@ pictures: page chromium ## The README's pictures and the image for links to the 
 	cargo cli figure target/demo/tracks.md >docs/tracks.svg
 	sed -n '/^```ringside/,/^```$$/p' README.md >target/demo/story.md
 	cargo cli figure target/demo/story.md >docs/story.svg
+	cargo cli figure examples/auto-forget.md >docs/experiment.svg
 	cargo cli figure examples/simple-scalable --view story >docs/worst.svg
 	cargo cli figure examples/simple-scalable --view tour >docs/tour.svg
 	printf '```ringside\nring: ../../public/samples/one-unhealthy.json\nview: pods\n```\n' >target/demo/degraded.md

@@ -1,10 +1,10 @@
-// What the pages of What if have in common: the settings card, the Share dialog, and life in an iframe.
+// What the pages of What if have in common: the settings card and the Share dialog.
 
 import { copyWithStatus } from "./clipboard.js";
 import { all, one } from "./dom.js";
+import { isEmbedded } from "./frame.js";
 
 const main = one(document, "main", HTMLElement);
-export const isEmbedded = "embedded" in document.documentElement.dataset;
 
 // Before you merge has none.
 const card = main.querySelector("form.settings") ? one(main, ".settings", HTMLFormElement) : document.createElement("form");
@@ -80,12 +80,3 @@ dialog.addEventListener("click", async ({ target }) => {
  */
 export const preload = (start) =>
   addEventListener(isEmbedded ? "pointermove" : "load", () => (globalThis.requestIdleCallback ?? setTimeout)(() => start().catch(() => {})), { once: true });
-
-// In an iframe, links lead out of it. The page around it makes room, and can change the colours.
-if (isEmbedded) {
-  main.addEventListener("click", ({ target }) => target instanceof Element && target.closest("a")?.setAttribute("target", "_blank"));
-  new ResizeObserver(() => parent.postMessage({ ringside: 1, height: Math.ceil(main.getBoundingClientRect().height) }, "*")).observe(main);
-  addEventListener("message", ({ data, source }) => {
-    if (source === parent && data?.ringside === 1 && data.do === "theme") document.documentElement.dataset.theme = data.with;
-  });
-}

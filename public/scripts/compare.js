@@ -1,12 +1,12 @@
-// "Change it". One worker counts, so that a click is answered at once, and another simulates.
+// "The steps". One worker counts, so that a click is answered at once, and another simulates.
 
-import { isEmbedded, offerSnippets, preload, withSite } from "./answer-page.js";
-import { fillList, turnStepper } from "./change-list.js";
+import { offerSnippets, preload, withSite } from "./answer-page.js";
+import { isEmbedded } from "./frame.js";
 import { copy, selectText } from "./clipboard.js";
 import { all, create, messageOf, one } from "./dom.js";
 import "./files-bar.js";
 import { addFields, withOwnNames } from "./own-names.js";
-import { apply, follow, hasAnswer, keepExample, markTrialLinks, revealAnswer, setPart, settings, state, whenApplied } from "./page-state.js";
+import { apply, follow, hasAnswer, markTrialLinks, revealAnswer, setPart, settings, state, whenApplied } from "./page-state.js";
 import { ask, idle, open } from "./workers.js";
 
 /** @typedef {{html: Record<string, string>, markdown: string, link: string | null, opensSize: boolean, offersCompose: boolean, share: Record<string, string>}} Answer */
@@ -47,7 +47,7 @@ const show = ({ html, link, opensSize, offersCompose, share }) => {
   else element("watch").removeAttribute("href");
   markTrialLinks();
   element("watch").ariaDisabled = String(!link);
-  // Without a change or an anchor, the link would open the list.
+  // Without a change or an anchor, the link would open Try a change.
   offerSnippets(hasChange(settings()) ? share : { ...share, link: `${share.link}#load` });
 };
 
@@ -57,21 +57,6 @@ const hasChange = (values) => Object.entries(values).some(([name, value]) => nam
 /** The part of the answer that the address names, until the page has scrolled to it. */
 const findAnchor = () => all(element("answer"), "[id]", HTMLElement).find(({ id }) => location.hash === `#${id}`);
 let anchor = findAnchor();
-
-/** The answer replaces the list for good, and takes the facts along. */
-const leaveList = () => {
-  if (element("list").hidden) return;
-  const focused = document.activeElement;
-  const bar = one(main, ".change-bar", HTMLElement);
-  bar.after(element("knobs"));
-  element("change").classList.remove("listing");
-  element("list").hidden = true;
-  for (const part of [bar, element("answer"), element("steps-crumb")]) part.hidden = false;
-  element("compare").removeAttribute("aria-current");
-  element("edit").ariaExpanded = String(element("something-else").hasAttribute("open"));
-  document.documentElement.dataset.awaits ??= "answer";
-  if (focused instanceof HTMLElement) focused.focus();
-};
 
 /**
  * Gives a task a way to ask about the current settings, which ends the task once those are outdated.
@@ -128,7 +113,7 @@ const compute = async () => {
   }
   isSimulating = false;
   main.ariaBusy = "true";
-  const text = await (element("list").hidden ? run(fillAnswer) : run(fillList));
+  const text = await run(fillAnswer);
   if (mine === turn) main.ariaBusy = null;
   return text ?? "";
 };
@@ -143,10 +128,8 @@ const outdate = () => {
 };
 const update = () => {
   const values = settings();
-  if (hasChange(values) || anchor) leaveList();
   element("streams").textContent = values.streams_per_push === "1" ? "stream" : "streams";
   element("unread").hidden = "facts" in values;
-  element("new-values").hidden = ["compose", "process"].includes(values.platform);
   markdown = compute();
 };
 
@@ -167,18 +150,18 @@ element("route").addEventListener("click", ({ target }) => {
 });
 
 element("edit").addEventListener("click", () => (element("edit").ariaExpanded = String(element("edit").ariaExpanded !== "true")));
-element("options").addEventListener("click", ({ target }) => target instanceof HTMLButtonElement && run((askNow) => turnStepper(askNow, target.id)));
-// The next page has to know that this cluster is an example.
-element("list").addEventListener("click", ({ target }) => target instanceof Element && target.closest("a") && keepExample());
 addEventListener("hashchange", () => {
   anchor = findAnchor();
   if (anchor) whenApplied().then(update);
 });
 
-follow({ outdate, update });
-if (isEmbedded || anchor || hasChange(Object.fromEntries(new URLSearchParams(location.search)))) {
+const link = new URLSearchParams(location.search);
+if (isEmbedded || anchor || hasChange(Object.fromEntries(link))) {
+  follow({ outdate, update });
   // Released frames and anchors without settings show 6 ingesters that become 4.
   if (hasAnswer()) apply({ open: "after_ingesters=4" });
-  leaveList();
+  document.documentElement.dataset.awaits ??= "answer";
+  preload(() => Promise.all([workerFor("counting"), workerFor("simulating")]));
+} else {
+  location.replace(link.has("ingesters") ? `try.html#${new URLSearchParams({ settings: String(link) })}` : "try.html");
 }
-preload(() => Promise.all([workerFor("counting"), workerFor("simulating")]));

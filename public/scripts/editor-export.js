@@ -3,6 +3,7 @@
 import { copyWithStatus, writeToClipboard } from "./clipboard.js";
 import { all, create, messageOf, one } from "./dom.js";
 import { computeTable } from "./editor-cluster.js";
+import { askWriter, runExperiment } from "./experiment-runs.js";
 
 /** @typedef {{adaptive(): string, svg(isDark: boolean): string, canvas(): HTMLCanvasElement, markdown(file: string, link: string): string, free(): void}} Image */
 /** @typedef {{advance(milliseconds: number): boolean, image(): Image, free(): void}} Run */
@@ -15,6 +16,24 @@ const SLICE_MILLIS = 10;
 
 /** @param {string} text */
 export const linkTo = (text) => `${SITE}embed/index.html#${new URLSearchParams({ block: text })}`;
+
+/**
+ * What if's workers run it, and draw its image.
+ * @param {string} block
+ * @param {() => boolean} isWanted
+ * @returns {Promise<Image | undefined>}
+ */
+const paintExperiment = async (block, isWanted) => {
+  const PIXEL_RATIO = 2;
+  const runs = await runExperiment(block, { wantsCost: true, isWanted });
+  if (!isWanted()) return undefined;
+  const { adaptive, light, alternative } = await askWriter({ paint: { block, runs } });
+  const picture = create("img", { src: `data:image/svg+xml,${encodeURIComponent(light)}` });
+  await picture.decode();
+  const canvas = create("canvas", { width: picture.width * PIXEL_RATIO, height: picture.height * PIXEL_RATIO });
+  canvas.getContext("2d")?.drawImage(picture, 0, 0, canvas.width, canvas.height);
+  return { adaptive: () => adaptive, svg: () => light, canvas: () => canvas, markdown: (file, link) => `[![${alternative}](${file})](${link})`, free() {} };
+};
 
 /**
  * @param {Blob} content
@@ -46,18 +65,22 @@ export const offerExports = (program) => {
   /** @type {object | undefined} Its image or table is being made. */
   let inProgress;
 
-  /** @param {NonNullable<typeof current>} mine */
-  const makeImage = async (mine) => {
-    const run = new program.Story(mine.text);
+  /** @type {typeof paintExperiment} */
+  const paintStory = async (text, isWanted) => {
+    const run = new program.Story(text);
     try {
-      while (current === mine && !run.advance(SLICE_MILLIS)) await new Promise((done) => setTimeout(done));
-      if (current !== mine) return;
-      mine.image = run.image();
-      // The program has escaped all text in it.
-      one(panel, "#thumbnail div", HTMLElement).innerHTML = mine.image.svg(false);
+      while (isWanted() && !run.advance(SLICE_MILLIS)) await new Promise((done) => setTimeout(done));
+      return isWanted() ? run.image() : undefined;
     } finally {
       run.free();
     }
+  };
+
+  /** @param {NonNullable<typeof current>} mine */
+  const makeImage = async (mine) => {
+    mine.image = await (mine.block.isExperiment ? paintExperiment : paintStory)(mine.text, () => current === mine);
+    // The program has escaped all text in it.
+    if (mine.image && current === mine) one(panel, "#thumbnail div", HTMLElement).innerHTML = mine.image.svg(false);
   };
 
   /** Only images and tables need a run of their own. */

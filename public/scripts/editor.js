@@ -5,7 +5,7 @@ import { computeOutcomes, offerOwnCluster, readLink, TRIAL_LINE } from "./editor
 import { linkTo, offerExports } from "./editor-export.js";
 import { load } from "./ringside.js";
 
-/** @typedef {{isTable: boolean, stepLines: number[], title: string | null, id: string | null, fenced: string}} Block */
+/** @typedef {{isTable: boolean, isExperiment: boolean, stepLines: number[], title: string | null, id: string | null, fenced: string}} Block */
 /** @typedef {{text: string, line: number | null}} Remark */
 /** @typedef {{errors: Remark[], warnings: Remark[]}} Review */
 

@@ -10,7 +10,7 @@ const ATTRIBUTES = [
 const VIEWS = ["pods", "copies", "messages", "beliefs", "wave", "lanes", "outage"];
 
 const sheet = new CSSStyleSheet();
-sheet.replaceSync("body { margin: 0 } ringside-figure { height: 100vh; max-height: none } ringside-figure:is([data-kind=story], [data-kind=table]) { height: auto } @media print { html { color-scheme: light !important } }");
+sheet.replaceSync("body { margin: 0 } ringside-figure { height: 100vh; max-height: none } ringside-figure:is([data-kind=story], [data-kind=table], [data-kind=experiment]) { height: auto } @media print { html { color-scheme: light !important } }");
 document.adoptedStyleSheets = [sheet];
 
 const figure = document.querySelector("ringside-figure");
@@ -46,7 +46,7 @@ for (const name of ["ready", "milestone", "verdict", "goal", "step", "error"]) {
 // The height at which the ring is as wide as the frame, for pages that adapt theirs.
 const lines = ["caption", "hint", "goal"].filter((name) => figure.hasAttribute(name)).length;
 const fit = () => {
-  const hasOwnHeight = ["story", "table"].includes(figure.dataset.kind);
+  const hasOwnHeight = ["story", "table", "experiment"].includes(figure.dataset.kind);
   const usual = (figure.getAttribute("view") === "copies" ? 520 : Math.min(innerWidth, 560)) + 150 + 32 * lines;
   tell({ height: Math.ceil(hasOwnHeight ? figure.offsetHeight : usual) });
   // In a frame that is only a little too low, a smaller figure is better than a scroll bar.

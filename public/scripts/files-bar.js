@@ -1,6 +1,6 @@
 // The bar that says whose cluster a page is about, with the list of files and the questions about them.
 
-import { isEmbedded } from "./answer-page.js";
+import { isEmbedded } from "./frame.js";
 import { copy, selectText } from "./clipboard.js";
 import { messageOf, one } from "./dom.js";
 import { acceptFiles, handOver, TABLE } from "./file-box.js";

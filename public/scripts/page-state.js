@@ -1,7 +1,8 @@
 // Connects a page of What if to its state (crates/features/whatif/src/page_state/). It sends the reader's edits, and copies the result
 // to the form, the address and the tab's storage.
 
-import { isEmbedded, preload, revealSettings } from "./answer-page.js";
+import { preload, revealSettings } from "./answer-page.js";
+import { isEmbedded } from "./frame.js";
 import { create, messageOf, one } from "./dom.js";
 import { acceptAnswers, advance, startReader } from "./file-box.js";
 import { load, loadOwnCluster, loadTab, store } from "./tab-files.js";
@@ -9,9 +10,8 @@ import { load, loadOwnCluster, loadTab, store } from "./tab-files.js";
 /**
  * @typedef {object} State
  * @property {string} name The question.
- * @property {string} settings A query string, like `cluster` and `comparison`.
+ * @property {string} settings A query string, like `cluster`.
  * @property {string} cluster What goes along to the tab's other pages.
- * @property {string} [comparison] The settings with which Compare starts from here.
  * @property {boolean} [isAside] Whether the page shows an example of its own in place of that.
  * @property {unknown} [ring]
  * @property {{what: string, explanation: string} | null} [finding] The words of a finding that stops Loki.
@@ -120,7 +120,6 @@ export const ownFiles = () => (isAsking || state.whose === "files" || state.whos
 
 const showQuestion = () => {
   history.replaceState(null, "", location.pathname);
-  document.querySelector("#compare")?.setAttribute("href", "compare.html");
   main.ariaBusy = null;
   main.dispatchEvent(new Event("state"));
   revealAnswer();
@@ -141,7 +140,6 @@ const show = (isOpening) => {
   element("refused").textContent = state.ignored ?? "";
   for (const [id, content] of Object.entries({ ...state.strip, ask: state.ask })) if (typeof content === "string") setPart(id, content);
   main.dispatchEvent(new Event("state"));
-  document.querySelector("#compare")?.setAttribute("href", `compare.html?${state.comparison}`);
   // Without this mark, a reload would make the example the tab's cluster.
   if (state.isAside) values.set("example", "");
   try {
@@ -205,7 +203,6 @@ export const follow = (page) => {
     showQuestion();
   } else if (link.size || load("cluster")) {
     root.dataset.awaits = "cluster";
-    document.querySelector("#compare")?.setAttribute("href", "compare.html");
     apply({ open: String(link) });
   }
   preload(startReader);
@@ -231,8 +228,8 @@ addEventListener("pageshow", ({ persisted }) => {
 document.addEventListener("click", (event) => {
   const anchor = event.target instanceof Element ? event.target.closest("a") : null;
   // A link in an outdated answer has the earlier settings, and would bring them back.
-  if ((anchor?.search || anchor?.matches(".plays")) && anchor.closest(".old :is(header, #tour, #events, #remedy, #guides, #findings, #trade, #route, #picture, .notes)")) return event.preventDefault();
-  const hasEdits = pending.some((edit) => !("open" in edit) || anchor?.id === "compare");
+  if ((anchor?.search || anchor?.matches(".plays, .try-row")) && anchor.closest(".old :is(header, #tour, #events, #remedy, #guides, #findings, #trade, #route, #picture, .notes)")) return event.preventDefault();
+  const hasEdits = pending.some((edit) => !("open" in edit));
   if (!anchor || !hasEdits || !event.isTrusted || isEmbedded || event.ctrlKey || event.metaKey) return;
   event.preventDefault();
   applied.then(() => anchor.click());

@@ -56,7 +56,7 @@ let player;
 let block = "";
 /** @type {Step[]} */
 let steps = [];
-/** @type {string | null} The address of "Change it", if the story's last run changes a setting. */
+/** @type {string | null} The address of the steps, if the story's last run changes a setting. */
 let comparison = null;
 /** @type {string | null} The address of the table of the story's cluster. */
 let table = null;

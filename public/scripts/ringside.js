@@ -74,7 +74,7 @@ place.replaceSync(`
   :host([view="messages"]) { height: calc(800px + 300px * var(--lines)); max-height: none; }
   :host([view="pods"]) { height: calc(1200px - var(--spare, 400px)); max-height: none; }
   :host(:is([view="lanes"], [view="outage"])) { height: calc(350px + 300px * var(--lines)); }
-  :host(:is([data-kind="story"], [data-kind="table"])) { aspect-ratio: auto; height: auto; min-height: 280px; max-height: none; container-type: inline-size; break-inside: auto; }
+  :host(:is([data-kind="story"], [data-kind="table"], [data-kind="experiment"])) { aspect-ratio: auto; height: auto; min-height: 280px; max-height: none; container-type: inline-size; break-inside: auto; }
   :host([data-kind="story"]) slot { display: block; min-height: 420px; }
   :host([height]) { max-height: none; }
   :host([hidden]) { display: none; }

@@ -1,4 +1,5 @@
-// What <ringside-figure> shows for a block that doesn't run by itself: a story in steps, or the table of what a cluster survives.
+// What <ringside-figure> shows for a block that doesn't run by itself: a story in steps, an experiment, or the table
+// of what a cluster survives.
 
 import "./answer.js";
 
@@ -195,24 +196,22 @@ class Still {
   }
 }
 
-class Table extends Still {
+/** A page of What if, in a frame. */
+class Answer extends Still {
   #note = make("p", "story-notes");
 
   /**
    * @param {HTMLElement} host
-   * @param {Program} program
-   * @param {string} text
-   * @param {unknown} _
+   * @param {{question: string, settings: string, title: string, note: string}} page
    * @param {string} site
    */
-  constructor(host, program, text, _, site) {
+  constructor(host, { question, settings, title, note }, site) {
     const answer = document.createElement("ringside-answer");
-    answer.textContent = host.getAttribute("caption") ?? "What our Loki survives";
-    const attributes = { question: "survives", settings: `${program.tableSettings(text)}&only=table`, site: host.getAttribute("site") ?? site };
-    for (const [name, value] of Object.entries(attributes)) answer.setAttribute(name, value);
+    answer.textContent = host.getAttribute("caption") ?? title;
+    for (const [name, value] of Object.entries({ question, settings, site: host.getAttribute("site") ?? site })) answer.setAttribute(name, value);
     super(host, answer);
-    this.#note.textContent = program.tableNote(text);
-    if (this.#note.textContent) answer.after(this.#note);
+    this.#note.textContent = note;
+    if (note) answer.after(this.#note);
     queueMicrotask(() => this.tell("ready", { at: 0 }));
   }
 
@@ -225,6 +224,22 @@ class Table extends Still {
   restyle(isOnDark) {
     this.container.hidden = false;
     this.container.setAttribute("theme", this.themeOn(isOnDark));
+  }
+}
+
+class Table extends Answer {
+  /** @param {ConstructorParameters<typeof Story>} parts */
+  constructor(...[host, program, text, , site]) {
+    const settings = `${program.tableSettings(text)}&only=table`;
+    super(host, { question: "survives", settings, title: "What our Loki survives", note: program.tableNote(text) }, site);
+  }
+}
+
+class Experiment extends Answer {
+  /** @param {ConstructorParameters<typeof Story>} parts */
+  constructor(...[host, program, text, , site]) {
+    const settings = String(new URLSearchParams({ block: text }));
+    super(host, { question: "try", settings, title: "Our Loki with and without a change", note: program.tableNote(text) }, site);
   }
 }
 
@@ -360,4 +375,4 @@ class Story extends Still {
   }
 }
 
-export const KINDS = { story: Story, table: Table };
+export const KINDS = { story: Story, table: Table, experiment: Experiment };

@@ -45,7 +45,7 @@ const update = async () => {
 const fold = element("fact-cluster");
 fold.addEventListener("click", () => (fold.ariaExpanded = String(fold.ariaExpanded !== "true")));
 element("remedy").addEventListener("click", ({ target }) => target instanceof HTMLButtonElement && apply({ name: target.name, value: target.value }));
-main.addEventListener("click", ({ target }) => target instanceof Element && target.closest("a.further, .further a, #compare, #remedy a") && keepExample());
+main.addEventListener("click", ({ target }) => target instanceof Element && target.closest("a.further, .further a, #remedy a") && keepExample());
 
 follow({ outdate, update });
 preload(simulator);

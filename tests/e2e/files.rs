@@ -31,7 +31,6 @@ const EMBED: FileBox = FileBox {
 };
 const HOME: FileBox = FileBox { address: "", opener: None, field: "#home-paste", button: "#home-check" };
 const MY_CLUSTER: FileBox = FileBox { address: "#/cluster", opener: None, field: "#given", button: "#take" };
-const CHANGE_IT: FileBox = FileBox { address: "whatif/compare.html", ..TABLE };
 
 impl FileBox {
     fn open(&self, page: &Page) {
@@ -78,7 +77,7 @@ fn assert_every_box_gives_the_same_cluster(text: &str, ingesters: usize) {
     let site = Site::start();
     let page = Page::open(&site.address, Screen::DESKTOP);
     let mut first = None;
-    for file_box in [TABLE, HOME, MY_CLUSTER, CHANGE_IT, EMBED] {
+    for file_box in [TABLE, HOME, MY_CLUSTER, EMBED] {
         file_box.open(&page);
         file_box.submit(&page, text);
         if file_box.address == EMBED.address {
@@ -218,7 +217,7 @@ fn a_file_over_the_limit_is_refused_although_its_start_is_valid() {
     let site = Site::start();
     let page = Page::open(&site.address, Screen::DESKTOP);
 
-    for address in [TABLE.address, CHANGE_IT.address, "whatif/plan.html"] {
+    for address in [TABLE.address, "whatif/compare.html#load", "whatif/plan.html"] {
         page.navigate(address);
         page.eval(drop_script, &[json!(CONFIG)]);
         page.wait_for_text("main", "all.yaml is larger than 32 MiB");

@@ -5,9 +5,9 @@
 
 #![allow(clippy::unwrap_used, reason = "a test that cannot read its input has failed")]
 
-mod change_it;
 mod doctor;
 mod drill;
+mod experiment;
 mod figure;
 mod files;
 mod page;

@@ -274,10 +274,9 @@ fn no_other_clusters_answer_shows_while_the_readers_own_is_loading() {
     page.eval("finishLoading()", &[]);
     page.wait_for_text("#headline", "Each upgrade loses all stored logs");
 
-    for name in ["lose-ingesters", "compare", "index"] {
-        page.navigate(&format!("whatif/{name}.html"));
+    for name in ["lose-ingesters.html", "compare.html#load", "index.html"] {
+        page.navigate(&format!("whatif/{name}"));
         assert_eq!(visible_answer(&page), json!([]), "{name}");
-        assert_eq!(page.count("#compare[href*='?']"), 0, "{name}");
 
         page.eval("finishLoading()", &[]);
         page.wait_until("the answer", |page| visible_answer(page) != json!([]));

@@ -9,8 +9,16 @@ use crate::server::Site;
 
 const VALUES: &str = include_str!("../../examples/simple-scalable/values.yaml");
 const STEPS_PER_WALK: usize = 25;
-const PAGES: [&str; 8] =
-    ["index", "compare", "lose-a-zone", "lose-ingesters", "restart", "heartbeats", "store", "add-ingesters"];
+const PAGES: [&str; 8] = [
+    "index",
+    "replication-factor",
+    "lose-a-zone",
+    "lose-ingesters",
+    "restart",
+    "heartbeats",
+    "store",
+    "add-ingesters",
+];
 const LINKS: [&str; 5] = [
     "survives-zones.html?example",
     "survives.html?ingesters=5&volumes=off&was_volumes=on",

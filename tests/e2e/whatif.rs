@@ -88,8 +88,6 @@ fn chart_can_be_saved_and_its_cluster_compared() {
     let saved_svg = page.eval("return window.saved", &[]);
     let saved_svg = saved_svg.as_str().unwrap();
     assert!(saved_svg.starts_with("<svg") && !saved_svg.contains("var("), "{saved_svg}");
-    page.click("#compare");
-    page.wait_for_text("#option-size", "Run 31 ingesters");
     page.assert_console_is_clean();
 }
 
@@ -130,7 +128,7 @@ fn a_comparison_answers_clicks_and_is_copied_as_markdown() {
 fn several_files_are_merged_and_what_they_leave_open_is_asked_on_the_next_page_too() {
     let site = Site::start();
     let page = Page::open(&site.address, Screen::DESKTOP);
-    page.navigate("whatif/compare.html");
+    page.navigate("whatif/compare.html#load");
     page.click("#open-source");
     page.eval(
         "const picked = new DataTransfer();
@@ -162,10 +160,7 @@ fn the_cluster_goes_along_from_question_to_question() {
     page.wait_for_text("#headline", "All unflushed logs are lost");
     page.navigate("whatif/lose-ingesters.html");
     page.wait_for_text("#notes", "The unflushed lines of about 17");
-    page.click("#compare");
-    page.wait_for_text("#option-size", "Run 5 ingesters");
-    page.click("#something-else > summary");
-    page.click("[href='#load']");
+    page.navigate("whatif/compare.html#size");
     page.wait_for_text("#size", "TB a day and replication factor 2, about 7 to 17");
     page.assert_console_is_clean();
 }
@@ -293,8 +288,8 @@ fn embedded_answer_sizes_its_iframe() {
 fn the_streams_go_along_with_their_limit_even_through_simulate() {
     let site = Site::start();
     let page = Page::open(&site.address, Screen::DESKTOP);
-    page.navigate("whatif/compare.html?ingesters=3&streams=90000&stream_limit=100000");
-    page.wait_for_text("#option-size", "Run 4 ingesters");
+    page.navigate("whatif/compare.html?ingesters=3&streams=90000&stream_limit=100000&after_ingesters=4");
+    page.wait_for_text("#changed", "3 → 4");
     page.click("#nav-simulate");
     page.wait_for_text("[data-testid=arrival]", "from What if");
 
@@ -309,9 +304,46 @@ fn the_streams_go_along_with_their_limit_even_through_simulate() {
 fn what_a_link_says_about_dead_entries_reaches_the_steps() {
     let site = Site::start();
     let page = Page::open(&site.address, Screen::DESKTOP);
-    page.navigate("whatif/compare.html?ingesters=3&not_active=1");
-    page.wait_for_text("#option-size", "Run 4 ingesters");
-    page.click("#option-size a");
+    page.navigate("whatif/compare.html?ingesters=3&not_active=1&after_ingesters=4");
     page.wait_for_text("#route", "Repair the ring");
+    page.assert_console_is_clean();
+}
+
+#[test]
+fn released_links_anchors_and_frames_of_a_comparison_keep_their_answers() {
+    let site = Site::start();
+    let page = Page::open(&site.address, Screen::DESKTOP);
+    for (address, part, text) in [
+        ("?embed=1", "#headline", "With 4 ingesters, the busiest gets 1.5 times the logs."),
+        ("#size", "#rings", "After: 4 ingesters"),
+        ("?after_zones=3#route", "#changed", "6 → 6 in 3 zones"),
+        ("?embed=1&ingesters=9", "#rings", "After: 9 ingesters"),
+        ("?after_heartbeat_timeout=120", "#headline", "a silent ingester is UNHEALTHY"),
+    ] {
+        page.navigate(&format!("whatif/compare.html{address}"));
+        page.wait_for_text(part, text);
+    }
+    page.assert_console_is_clean();
+}
+
+#[test]
+fn a_changed_fact_of_a_comparison_is_answered_and_keeps_the_focus() {
+    let site = Site::start();
+    let page = Page::open_at(
+        &site.address,
+        "whatif/compare.html?mode=single-binary&ingesters=1&replication_factor=1&storage=filesystem&after_ingesters=2",
+        Screen::DESKTOP,
+    );
+    page.wait_for_text("#detail", "each pod only reads its own logs");
+    page.click("#edit");
+    page.click("#fact-ingesters");
+    page.click("[aria-label='Ingesters: one more']");
+
+    page.wait_for_text("#changed", "1 → 3");
+    assert_eq!(page.count("[aria-label='Ingesters: one more']:focus"), 1);
+
+    page.click("#fact-storage");
+    page.click("[name=after_storage][value=object-store]");
+    page.wait_for_text("#route", "Copy old logs");
     page.assert_console_is_clean();
 }

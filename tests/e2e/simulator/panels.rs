@@ -18,6 +18,8 @@ fn an_outage_is_compared_with_and_without_a_setting() {
     let titles = ["title", "title-other"].map(|name| page.text(&format!("[data-testid={name}] h2")));
     assert_eq!(titles, ["Zone awareness off", "Zone awareness on"]);
     page.wait_for_text("[data-testid=other-verdict-0]", "Pushes work");
+    page.wait_for_text("[data-testid=difference]", "rests on one run");
+    assert_eq!(page.count("[data-testid=difference] .lane"), 6);
     page.assert_console_is_clean();
 }
 

@@ -21,7 +21,7 @@ const MAIN_PAGES: [(&str, &str); 11] = [
     ("learn/who-keeps-my-logs.html", ".explainer"),
     ("errors/empty-ring.html", ".figure-chip"),
     ("#/simulate", ".lab-verdict-text"),
-    ("whatif/compare.html", "#option-size .outcome"),
+    ("whatif/try.html", "#presets a"),
     ("whatif/compare.html?after_ingesters=4", ".whatif:not(.old) #trade .costs strong"),
     ("whatif/plan.html", ".whatif:not(.old) #found .costs"),
     ("#/drill", ".drill-calls"),

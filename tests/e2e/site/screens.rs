@@ -15,7 +15,7 @@ use crate::page::{Page, Screen, artefact_dir};
 use crate::server::Site;
 
 /// The site's routes, each with the name of its screenshots.
-pub(crate) const ROUTES: [(&str, &str); 31] = [
+pub(crate) const ROUTES: [(&str, &str); 32] = [
     ("#/", "home"),
     ("learn/index.html", "learn"),
     ("learn/failed-to-fast-join.html", "lesson-1"),
@@ -37,7 +37,8 @@ pub(crate) const ROUTES: [(&str, &str); 31] = [
     ("tour/index.html", "tour"),
     ("#/drill", "drill"),
     ("whatif/index.html", "whatif"),
-    ("whatif/compare.html", "whatif-compare"),
+    ("whatif/try.html", "whatif-try"),
+    ("whatif/compare.html?after_ingesters=4", "whatif-compare"),
     ("whatif/plan.html", "whatif-plan"),
     ("whatif/lose-ingesters.html", "whatif-losses"),
     ("whatif/restart.html", "whatif-restart"),

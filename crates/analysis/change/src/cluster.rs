@@ -87,6 +87,16 @@ impl Cluster {
         self.ingester_sets().flat_map(PodSet::pod_names).collect()
     }
 
+    /// The first of each zone, then the second of each, and so on.
+    pub fn ingesters_in_turn(&self) -> Vec<String> {
+        let sets: Vec<_> = self.ingester_sets().map(PodSet::pod_names).collect();
+        let largest = sets.iter().map(Vec::len).max().unwrap_or(0);
+        (0..largest)
+            .flat_map(|ordinal| sets.iter().filter_map(move |pods| pods.get(ordinal)))
+            .cloned()
+            .collect()
+    }
+
     pub(crate) fn set(&self, name: &str) -> Option<&PodSet> {
         self.sets.iter().find(|set| set.group.name == name)
     }

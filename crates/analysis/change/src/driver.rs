@@ -14,6 +14,7 @@ use ringside_engine::sim::{
 };
 
 use super::course::{Course, Moment};
+use super::experiment::ring_watch::RingWatch;
 use super::harm::Harm;
 use super::lines::LineVerdict;
 use super::outcome::{EventOutcome, LineOutcome, RequestLevel};
@@ -60,6 +61,8 @@ pub struct RecordedRun {
     pub run: ChangeRun,
     pub lanes: RolloutLanes,
     pub harm: Harm,
+    /// Empty unless it was asked for.
+    pub ring: RingWatch,
 }
 
 impl ChangeRun {
@@ -96,14 +99,29 @@ impl ChangeScript {
 
     /// `report_progress` gets the time that has been simulated so far.
     pub fn record(&self, report_progress: &mut dyn FnMut(Duration)) -> Result<RecordedRun, SimulationError> {
+        self.record_with(Recorder::new(&self.cluster), report_progress)
+    }
+
+    /// It also follows each ingester's entry in the ring.
+    pub(crate) fn record_with_ring(&self) -> Result<RecordedRun, SimulationError> {
         let mut recorder = Recorder::new(&self.cluster);
+        recorder.ring = Some(RingWatch::default());
+        self.record_with(recorder, &mut |_| {})
+    }
+
+    fn record_with(
+        &self,
+        mut recorder: Recorder,
+        report_progress: &mut dyn FnMut(Duration),
+    ) -> Result<RecordedRun, SimulationError> {
         let mut run = Driver::new(self, Some(&mut recorder), report_progress)?.run()?;
         run.course = std::mem::take(&mut recorder.course);
 
+        let ring = recorder.ring.take().unwrap_or_default();
         let mut failures = run.outcome.failing.clone();
         let (lanes, harm) = recorder.finish(&run.outcome, &mut failures);
         self.add_failures(failures, &mut run.course);
-        Ok(RecordedRun { run, lanes, harm })
+        Ok(RecordedRun { run, lanes, harm, ring })
     }
 
     /// Clients only sample what fails, so this makes up for their gaps and their rounding.
@@ -236,6 +254,7 @@ impl<'a> Driver<'a> {
         let is_done = match stage.until {
             StageEnd::Ready => are_all_ready,
             StageEnd::Stopped => have_all_stopped,
+            StageEnd::RolledOut => |simulation: &Simulation| !simulation.is_rollout_in_progress(),
             StageEnd::Elapsed(time) => {
                 // Commands can only be scheduled for the future.
                 self.run_until((start + time).saturating_sub(SECOND));

@@ -51,6 +51,22 @@ pub enum Event {
         zones: usize,
         pods: usize,
     },
+    /// A pod is stopped with notice, as on a spot node, and starts again after this time.
+    Reclaim {
+        secs: u64,
+    },
+    /// The number of ingesters changes in one step.
+    Scale {
+        to: usize,
+    },
+    /// One ingester can't reach any other pod.
+    Cut {
+        secs: u64,
+    },
+    /// No pod gets through to the memberlist port of another.
+    BlockedGossip {
+        secs: u64,
+    },
 }
 
 impl Event {
@@ -76,6 +92,19 @@ impl Event {
         ]
     }
 
+    /// Whether the table has a row of this kind.
+    pub(crate) const fn is_of_table(self) -> bool {
+        !matches!(
+            self,
+            Self::RingStoreOutage { .. }
+                | Self::Death { .. }
+                | Self::Reclaim { .. }
+                | Self::Scale { .. }
+                | Self::Cut { .. }
+                | Self::BlockedGossip { .. }
+        )
+    }
+
     pub fn is_possible(self, shape: ClusterShape) -> bool {
         match self {
             Self::ObjectStoreOutage => shape.storage() == Storage::ObjectStore,
@@ -89,13 +118,17 @@ impl Event {
     /// The time from the fault to its repair.
     pub fn duration(self) -> Option<Duration> {
         let secs = match self {
-            Self::Upgrade | Self::Drain | Self::Death { .. } => return None,
+            Self::Upgrade | Self::Drain | Self::Death { .. } | Self::Scale { .. } => return None,
             Self::Crash { .. } => RESTART_DELAY.as_secs(),
             Self::NodeLoss => 180,
             Self::GatewayLoss => GATEWAY_REPLACEMENT_TIME.as_secs(),
             Self::NodeOutage => 3_600,
             Self::ZoneOutage | Self::FullDisk | Self::ObjectStoreOutage => 600,
-            Self::Hang { secs } | Self::RingStoreOutage { secs } => secs.max(1),
+            Self::Hang { secs }
+            | Self::RingStoreOutage { secs }
+            | Self::Reclaim { secs }
+            | Self::Cut { secs }
+            | Self::BlockedGossip { secs } => secs.max(1),
         };
         Some(Duration::from_secs(secs))
     }
@@ -124,10 +157,13 @@ impl Event {
         }
     }
 
-    /// What it does to one pod.
-    fn faults(self, pod: String) -> Vec<Command> {
+    /// What it does to one pod. An experiment's plot adds what concerns the whole cluster.
+    pub(crate) fn faults(self, pod: String) -> Vec<Command> {
         let fault = match self {
-            Self::Upgrade => return Vec::new(),
+            Self::Upgrade | Self::Scale { .. } | Self::Cut { .. } | Self::BlockedGossip { .. } => {
+                return Vec::new();
+            }
+            Self::Reclaim { .. } => Command::Terminate { pod },
             Self::Drain => Command::Cordon { pod },
             Self::Crash { .. } | Self::Death { .. } => Command::Kill { pod, dark: false },
             Self::NodeOutage | Self::ZoneOutage => Command::Kill { pod, dark: true },
@@ -143,11 +179,18 @@ impl Event {
         vec![fault]
     }
 
-    fn repair(self, pod: String) -> Option<Command> {
+    pub(crate) fn repair(self, pod: String) -> Option<Command> {
         Some(match self {
-            Self::Upgrade | Self::Drain | Self::Death { .. } | Self::GatewayLoss => return None,
-            Self::Crash { .. } | Self::NodeOutage | Self::ZoneOutage => Command::Recover { pod },
-            Self::NodeLoss => Command::Start { pod, rename: None, address: None },
+            Self::Upgrade
+            | Self::Drain
+            | Self::GatewayLoss
+            | Self::Scale { .. }
+            | Self::Cut { .. }
+            | Self::BlockedGossip { .. } => return None,
+            Self::Crash { .. } | Self::Death { .. } | Self::NodeOutage | Self::ZoneOutage => {
+                Command::Recover { pod }
+            }
+            Self::NodeLoss | Self::Reclaim { .. } => Command::Start { pod, rename: None, address: None },
             Self::FullDisk => Command::Disk { pod, full: false },
             Self::Hang { .. } => Command::Resume { pod },
             Self::ObjectStoreOutage => Command::ObjectStore { fails: ObjectStoreFault::Nothing },
@@ -156,7 +199,7 @@ impl Event {
     }
 
     pub fn script(self, cluster: Cluster) -> ChangeScript {
-        let victims = self.victims(&cluster);
+        let victims = self.victims(&cluster, &[]);
         let faults: Vec<_> = victims.iter().flat_map(|pod| self.faults(pod.clone())).collect();
         let repairs = victims.into_iter().filter_map(|pod| self.repair(pod));
         if matches!(self, Self::Upgrade | Self::Drain) {
@@ -202,26 +245,51 @@ impl Event {
         ChangeScript::new(spec, stages)
     }
 
-    /// Several pods are in different zones, which is the worst case.
-    fn victims(self, cluster: &Cluster) -> Vec<String> {
-        let (zone_count, pod_count) = match self {
-            Self::Drain => {
+    /// How many ingesters it picks, besides whole zones and machines.
+    pub(crate) const fn victim_count(self) -> usize {
+        match self {
+            Self::Crash { pods } | Self::Death { pods, .. } => pods,
+            Self::NodeLoss
+            | Self::NodeOutage
+            | Self::FullDisk
+            | Self::Hang { .. }
+            | Self::Reclaim { .. }
+            | Self::Cut { .. } => 1,
+            _ => 0,
+        }
+    }
+
+    /// It passes over the pods that earlier events have `taken`. Several are in different zones, which is the worst case.
+    pub(crate) fn victims(self, cluster: &Cluster, taken: &[String]) -> Vec<String> {
+        let sets: Vec<_> = cluster.ingester_sets().map(|set| set.pod_names()).collect();
+        let is_free = |pod: &String| !taken.contains(pod);
+        let whole_zones: Vec<_> = match (self, &sets[..]) {
+            (Self::Drain, _) => {
                 return cluster.ingester_sets().map(|set| format!("group:{}", set.group.name)).collect();
             }
-            Self::NodeLoss | Self::NodeOutage if cluster.settings.one_machine => {
+            (Self::NodeLoss | Self::NodeOutage, _) if cluster.settings.one_machine => {
                 return cluster.ingester_names();
             }
             // Containers on one machine have their volumes on its disk.
-            Self::FullDisk if cluster.is_replaced_at_once => return cluster.ingester_names(),
-            Self::ZoneOutage => (1, 0),
-            Self::Crash { pods } => (0, pods),
-            Self::Death { zones, pods } => (zones, pods),
-            _ => (0, 1),
+            (Self::FullDisk, _) if cluster.is_replaced_at_once => return cluster.ingester_names(),
+            // Their commands name no pod, but are made once for each.
+            (Self::GatewayLoss | Self::ObjectStoreOutage | Self::RingStoreOutage { .. }, _) => {
+                return vec![String::new()];
+            }
+            // Without zones in Loki, the scheduler is taken to have spread the pods over three.
+            (Self::ZoneOutage, [pods]) => {
+                let first = pods.iter().position(is_free).unwrap_or_default();
+                pods[first..].iter().step_by(3).cloned().collect()
+            }
+            (Self::ZoneOutage, _) => {
+                sets.iter().find(|pods| pods.iter().any(is_free)).cloned().unwrap_or_default()
+            }
+            (Self::Death { zones, .. }, _) => sets.iter().take(zones).flatten().cloned().collect(),
+            _ => Vec::new(),
         };
-        let sets: Vec<_> = cluster.ingester_sets().map(|set| set.pod_names()).collect();
-        let (lost, others) = sets.split_at(zone_count.min(sets.len()));
-        let in_turn =
-            (0..pod_count).flat_map(|ordinal| others.iter().filter_map(move |pods| pods.get(ordinal)));
-        lost.iter().flatten().chain(in_turn.take(pod_count)).cloned().collect()
+        let others =
+            cluster.ingesters_in_turn().into_iter().filter(|pod| is_free(pod) && !whole_zones.contains(pod));
+        let others: Vec<_> = others.take(self.victim_count()).collect();
+        [whole_zones, others].concat()
     }
 }

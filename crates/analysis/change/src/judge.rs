@@ -6,7 +6,7 @@ use ringside_cluster::shape::{ClusterShape, Strategy};
 use ringside_engine::sim::experiment::rolling_update::RequestKind;
 use ringside_engine::sim::{Lifetime, RunSettings, SimulationError, Target};
 
-use super::driver::{ChangeRun, RecordedRun};
+use super::driver::{ChangeRun, ChangeScript, RecordedRun};
 use super::event::Event;
 use super::harm::Harm;
 use super::outcome::{EventOutcome, LineOutcome, RequestLevel, Unsimulated};
@@ -62,7 +62,10 @@ impl JudgedEvent {
             && !depends_on_node
             && !evicts_more_than_upgrade(shape)
             && eviction_order(shape) == shape.strategy;
-        is_same.then(|| self.clone().evict_unsimulated_pods().into_drain())
+        is_same.then(|| {
+            let drain = self.clone().evict_unsimulated_pods();
+            Self { event: Event::Drain, outcome: evict_minio(drain.outcome, shape), ..drain }
+        })
     }
 
     /// A drain's own run only differs in that it names them.
@@ -74,13 +77,14 @@ impl JudgedEvent {
         }
         self
     }
+}
 
-    /// No run has MinIO's pod, which a drain also evicts.
-    fn into_drain(mut self) -> Self {
-        if self.shape.minio == Minio::Ephemeral {
-            (self.outcome.lines, self.outcome.rests_on_replay) = (LineOutcome::AllLost, false);
-        }
-        Self { event: Event::Drain, ..self }
+/// No run has MinIO's pod, which a drain also evicts.
+fn evict_minio(outcome: EventOutcome, shape: ClusterShape) -> EventOutcome {
+    if shape.minio == Minio::Ephemeral {
+        EventOutcome { lines: LineOutcome::AllLost, rests_on_replay: false, ..outcome }
+    } else {
+        outcome
     }
 }
 
@@ -125,22 +129,39 @@ pub fn eviction_order(shape: ClusterShape) -> Strategy {
 
 impl Event {
     pub fn judge(self, shape: ClusterShape) -> Result<JudgedEvent, SimulationError> {
-        let strategy = if self == Self::Drain { eviction_order(shape) } else { shape.strategy };
-        let restarted = ClusterShape { strategy, ..shape };
-        let mut cluster = to_cluster(sample(restarted));
+        let recorded = self.stage(shape, sample(shape).ingesters).record(&mut |_| {})?;
+        Ok(JudgedEvent { event: self, shape, outcome: self.conclude(shape, &recorded.run), recorded })
+    }
+
+    fn restart_order(self, shape: ClusterShape) -> ClusterShape {
+        ClusterShape {
+            strategy: if self == Self::Drain { eviction_order(shape) } else { shape.strategy },
+            ..shape
+        }
+    }
+
+    /// The script of its row, with this many of the cluster's ingesters.
+    pub(crate) fn stage(self, shape: ClusterShape, ingesters: usize) -> ChangeScript {
+        let mut cluster = to_cluster(ClusterShape { ingesters, ..self.restart_order(shape) });
         // No other event touches the gateways, so their runs are the same with any number of them.
         if matches!(self, Self::GatewayLoss | Self::Drain) {
             cluster.settings.gateways = shape.simulated_gateways();
         }
-        let simulated_batches = cluster.batches().len() as u64;
-        let recorded = self.script(cluster).record(&mut |_| {})?;
+        self.script(cluster)
+    }
 
-        let mut outcome = recorded.run.judge();
+    /// The outcome for the whole cluster, from a run of `stage`.
+    pub(crate) fn conclude(self, shape: ClusterShape, run: &ChangeRun) -> EventOutcome {
+        let mut outcome = run.judge();
         if matches!(self, Self::Upgrade | Self::Drain) && outcome.awaits.is_none() {
-            let batches = to_cluster(restarted).batches().len() as u64;
+            let count_batches = |ingesters| {
+                to_cluster(ClusterShape { ingesters, ..self.restart_order(shape) }).batches().len() as u64
+            };
+            let (batches, simulated_batches) =
+                (count_batches(shape.ingesters), count_batches(ClusterShape::of(&run.spec).ingesters));
             let EventOutcome { pushes, queries, .. } = &mut outcome;
             for (requests, kind) in [(pushes, RequestKind::Pushes), (queries, RequestKind::Queries)] {
-                if !recorded.run.outcome.fails_only_at_start(kind) {
+                if !run.outcome.fails_only_at_start(kind) {
                     requests.failing_seconds = requests.failing_seconds * batches / simulated_batches;
                 }
             }
@@ -150,8 +171,7 @@ impl Event {
             }
         }
         outcome.rests_on_replay = outcome.lines == LineOutcome::Safe && self.replays_every_copy(shape);
-        let judged = JudgedEvent { event: self, shape, outcome, recorded };
-        Ok(if self == Self::Drain { judged.into_drain() } else { judged })
+        if self == Self::Drain { evict_minio(outcome, shape) } else { outcome }
     }
 
     /// Whether recent lines only outlast the event because every ingester with a copy replays its WAL.

@@ -13,6 +13,7 @@ pub mod condition;
 pub mod course;
 pub mod driver;
 pub mod event;
+pub mod experiment;
 pub mod footnotes;
 pub mod harm;
 pub mod hindrance;

@@ -12,6 +12,7 @@ use ringside_engine::sim::lines::{IngesterPhase, LineAccount, LineWatcher};
 use ringside_engine::sim::{Scenario, Simulation};
 
 use super::course::{Course, Moment};
+use super::experiment::ring_watch::RingWatch;
 use super::harm::{Harm, HiddenLines};
 use super::lines::{LineVerdict, level_of, share_at};
 use super::outcome::{LineOutcome, RequestLevel};
@@ -25,6 +26,7 @@ const MAX_LOOKS: u64 = 75;
 pub(super) struct Recorder {
     lanes: RolloutLanes,
     pub(super) course: Course,
+    pub(super) ring: Option<RingWatch>,
     lines: LineVerdict,
     lost_share: f64,
     hidden: Option<HiddenLines>,
@@ -47,6 +49,7 @@ impl Recorder {
         Self {
             lanes: RolloutLanes::default(),
             course: Course::default(),
+            ring: None,
             lines: LineVerdict::default(),
             lost_share: 0.0,
             hidden: None,
@@ -68,6 +71,9 @@ impl Recorder {
         let second = self.second_at(simulation.now());
         let account = LineAccount::new(simulation);
         self.lanes.end = second;
+        if let Some(ring) = &mut self.ring {
+            ring.observe(simulation, second);
+        }
         for (index, pod) in simulation.pods.iter().filter(|pod| pod.is_ingester()).enumerate() {
             if index == self.lanes.pods.len() {
                 let mut phases = Track::default();

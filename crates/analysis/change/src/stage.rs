@@ -3,7 +3,16 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use ringside_cluster::shape::ClusterShape;
 use ringside_engine::sim::Command;
+
+/// From a process's SIGTERM until its successor starts. The server waits for open requests, Loki may flush, and
+/// Kubernetes replaces the pod.
+pub const fn replacement_secs(shape: ClusterShape) -> u64 {
+    const GAP_SECS: u64 = 8;
+
+    if shape.flushes_on_shutdown { GAP_SECS + shape.flush_secs } else { GAP_SECS }
+}
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Stage {
@@ -15,6 +24,8 @@ pub struct Stage {
 pub enum StageEnd {
     /// All rollouts have ended, and all pods are ready.
     Ready,
+    /// All rollouts have ended, even if some other pod stays down.
+    RolledOut,
     /// No pod flushes or shuts down any more.
     Stopped,
     Elapsed(Duration),

@@ -26,11 +26,7 @@ pub const fn pod_noun(shape: ClusterShape) -> &'static str {
 pub fn describe_event(shape: ClusterShape, event: Event) -> String {
     let noun = pod_noun(shape);
     let is_alone = shape.ingesters == 1;
-    let article = match noun {
-        _ if is_alone => "the",
-        "ingester" => "an",
-        _ => "a",
-    };
+    let one = describe_one(shape);
     let node = if shape.platform.is_kubernetes() { "node" } else { "machine" };
     match event {
         Event::Upgrade => match shape.platform {
@@ -43,7 +39,7 @@ pub fn describe_event(shape: ClusterShape, event: Event) -> String {
         Event::Drain => "all nodes are drained".into(),
         Event::Crash { pods: 2 } if noun == "process" => "two processes crash at once".into(),
         Event::Crash { pods: 2 } => format!("two {noun}s crash at once"),
-        Event::Crash { .. } | Event::Death { .. } => format!("{article} {noun} crashes"),
+        Event::Crash { .. } | Event::Death { .. } => format!("{one} crashes"),
         Event::NodeLoss if shape.machines() == Machines::One => format!("their {node} and disk are lost"),
         Event::NodeLoss if is_alone => format!("its {node} and disk are lost"),
         Event::NodeLoss => format!("a {node} and its disk are lost"),
@@ -52,11 +48,29 @@ pub fn describe_event(shape: ClusterShape, event: Event) -> String {
         Event::FullDisk if is_alone => "the disk fills".into(),
         Event::FullDisk if shape.is_replaced_at_once() => "their disk fills".into(),
         Event::FullDisk => "one disk fills".into(),
-        Event::Hang { secs } => format!("{article} {noun} hangs for {} minutes", secs / 60),
+        Event::Hang { secs } => format!("{one} hangs for {} minutes", secs / 60),
         Event::ObjectStoreOutage => "the object store is down".into(),
         Event::GatewayLoss => "a gateway’s node is lost".into(),
         Event::RingStoreOutage { .. } => "the ring’s store is down".into(),
+        Event::Reclaim { .. } => format!("a {node} is reclaimed"),
+        Event::Scale { .. } => "you scale".into(),
+        Event::Cut { .. } => format!("{one} is cut off"),
+        Event::BlockedGossip { .. } => "gossip is blocked".into(),
     }
+}
+
+/// `a write pod`, or `the pod` if there is no other.
+pub(crate) fn describe_one(shape: ClusterShape) -> String {
+    match pod_noun(shape) {
+        noun if shape.ingesters == 1 => format!("the {noun}"),
+        noun @ "ingester" => format!("an {noun}"),
+        noun => format!("a {noun}"),
+    }
+}
+
+/// A time that the reader has chosen, so it is exact.
+pub(crate) fn spell_length(secs: u64) -> String {
+    if secs.is_multiple_of(60) { format!("{}\u{202f}min", secs / 60) } else { format!("{secs}\u{202f}s") }
 }
 
 /// What follows "Requests fail".

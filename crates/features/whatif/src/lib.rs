@@ -7,12 +7,12 @@
 //!
 //! Start at [`WhatIfQuery`], or at `survives/` for the survival table.
 
-mod change_list;
 mod chart;
 pub mod cluster;
 pub mod compare;
 mod counting;
 mod example_runs;
+pub mod experiment;
 mod failure_sample;
 mod files;
 mod load;

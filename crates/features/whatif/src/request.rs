@@ -7,9 +7,9 @@
 //! | that request plus `"job", "from", "to"` | `{"samples"}`: the results of those runs of that job |
 //! | that request plus `"samples"` of all jobs | the answer |
 //! | a request for `compare`, plus `"first": true` to leave out all simulations, or `"table": true` that of the steps | the answer, with its HTML and Markdown |
-//! | a request for `compare`, plus a step of its `"list"` | `{"html", "changes"}`: that part of the list of changes |
 //! | a request for `survives`, plus the `"rows"` of its last response and the state's `"finding"` and `"whose"` | `{"html", "rows"}`: the next step; the last has `"share"` |
 //! | either of those, plus the state's `"files"` and the time as `"now"` | the same, checked against those files |
+//! | `{"try"}`: a request of an experiment | see `experiment/request.rs` |
 //! | `{"cards", "at"}`: a run's link, and the playhead | `{"html"}`: its pods |
 //! | `{"read"}`: a ring, Helm values or a configuration | `{"settings", "note", "unknown", "ring"}`: the cluster in it |
 //! | `{"summarize"}`: a list of names and texts | the table's headline for them, or null |
@@ -32,7 +32,6 @@ use ringside_simulator::share::RunLink;
 use serde::Deserialize;
 use serde_json::{Value, json};
 
-use super::change_list::take_list_step;
 use super::chart::BarChart;
 use super::chart::heat_map::HeatMap;
 use super::cluster::reading;
@@ -43,7 +42,7 @@ use super::run_view::cards::render_linked_cards;
 use super::supplement::{AnswerTable, Supplement};
 use super::survives::page::take_step;
 use super::survives::summary::Summary;
-use super::{Estimate, Samples, WhatIfAnswer, WhatIfQuery, WhatifError, page_state};
+use super::{Estimate, Samples, WhatIfAnswer, WhatIfQuery, WhatifError, experiment, page_state};
 
 /// Charts come in two fixed sizes, which the web UI scales, so that a new chart is never larger than the
 /// previous one.
@@ -73,9 +72,6 @@ struct WorkerRequest {
     /// Whether a comparison only simulates what its table needs.
     #[serde(default)]
     table: bool,
-    /// The step of the list of changes that is wanted in place of a comparison.
-    #[serde(default)]
-    list: Value,
     /// The finished rows of what a cluster survives.
     rows: Option<Vec<Vec<Option<EventOutcome>>>>,
     /// What the page's state has of a finding that stops Loki.
@@ -106,6 +102,11 @@ pub fn respond_with_progress(request: &str, report_progress: &mut dyn FnMut(Dura
                 files.iter().filter_map(|file| file[0].as_str().zip(file[1].as_str())).collect();
             Ok(json!(Summary::of_files(&files)))
         }
+        None if json.get("try").is_some() => {
+            let request =
+                experiment::request::Request::deserialize(&json["try"]).map_err(|error| error.to_string())?;
+            request.respond().map_err(|error| error.to_string())
+        }
         None if let Some(paths) = json["candidates"].as_array() => Ok(select_candidates(paths)),
         None if let Some(link) = json["cards"].as_str() => {
             let cards = render_linked_cards(link, json["at"].as_i64().unwrap_or_default());
@@ -133,9 +134,6 @@ fn handle_request(
     query.now = request.now.map(|secs| WallTime::from_unix_secs(secs.into()));
     if query.is_survival() {
         return take_step(&query, request.rows, request.finding);
-    }
-    if query.is_comparison() && request.list.is_object() {
-        return take_list_step(&query, &request.list);
     }
     if query.is_comparison() {
         let depth = if request.first {

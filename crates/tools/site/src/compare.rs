@@ -1,4 +1,4 @@
-//! Renders "Change it". The page opens with an example's list of changes, which is computed here.
+//! Renders "The steps", which lead from one cluster to another. Without a change, its script forwards to "Try a change".
 
 use maud::{Markup, PreEscaped, html};
 use ringside_whatif::cluster::examples::EXAMPLES;
@@ -14,9 +14,6 @@ use crate::questions;
 
 pub(crate) const NAME: &str = "compare";
 
-/// All rows that a list can have, in their order.
-const ROWS: [&str; 6] = ["option-0", "option-1", "option-2", "option-3", "option-zones", "option-size"];
-
 /// The content of elements, by ID.
 #[derive(Default)]
 struct Parts(Map<String, Value>);
@@ -28,16 +25,6 @@ impl Parts {
 
     fn get(&self, id: &str) -> PreEscaped<&str> {
         PreEscaped(self.0.get(id).and_then(Value::as_str).unwrap_or_default())
-    }
-
-    /// Asks what the page would ask its workers.
-    fn add_list_step(&mut self, settings: &str, step: &Value) {
-        let settings: Value = settings.split('&').filter_map(|pair| pair.split_once('=')).collect();
-        let response = ask(&json!({ "name": NAME, "settings": settings, "list": step }));
-        self.add(&response["html"]);
-        for (row, change) in response["changes"].as_object().into_iter().flatten() {
-            self.add_list_step(change.as_str().unwrap_or_default(), &json!({ "quote": row }));
-        }
     }
 }
 
@@ -53,18 +40,17 @@ pub(crate) fn build_page(layout: &PageLayout) -> Result<String, WhatifError> {
     let mut parts = Parts::default();
     parts.add(&answer["html"]);
     parts.add(&state["strip"]);
-    parts.add_list_step(example, &json!({}));
-    parts.add_list_step(example, &json!({ "rank": true }));
 
     let main_html = html! {
         main class="whatif" id="main" tabindex="-1" data-site=(SITE_PLACEHOLDER) data-settings=(settings) data-cluster=[state["cluster"].as_str()] {
-            section class="compare listing" id="change" {
-                (questions::render_menu(NAME, None))
+            section class="compare" id="change" {
+                (questions::render_menu(NAME))
                 (files_bar(parts.get("examples").0))
-                div class="change-bar" hidden {
+                div class="change-bar" {
                     p id="changed" {}
                     button type="button" class="line" id="edit" aria-controls="knobs" aria-expanded="false" { "Edit" }
                 }
+                (facts_of_after(&query, &parts))
                 (trial_notice())
                 p class="error" role="alert" id="refused" {}
                 div class="ask" id="ask" aria-live="polite" {}
@@ -73,10 +59,8 @@ pub(crate) fn build_page(layout: &PageLayout) -> Result<String, WhatifError> {
                         h1 id="headline" tabindex="-1" aria-live="polite" { (parts.get("headline")) }
                         p class="lead" id="detail" { (parts.get("detail")) }
                     }
-                    div id="emblems" aria-hidden="true" { (parts.get("emblems")) }
                 }
-                div id="list" { (list(&query, &parts)) }
-                div id="answer" hidden { (answer_frame(&query, &parts)) }
+                div id="answer" { (answer_frame(&query, &parts)) }
                 p class="note" role="status" id="carried" {}
                 a class="button" id="whole" href="compare.html" { "Open in Ringside" }
             }
@@ -87,36 +71,13 @@ pub(crate) fn build_page(layout: &PageLayout) -> Result<String, WhatifError> {
         file: "compare.html",
         title: "What if I go from this Loki cluster to that one?",
         description: "Change the size, zones, storage or replication factor of your Loki: what you gain, what it costs, and the safe steps.",
-        assets: &["survives.css", "compare.css", "files.css", "change-list.css", "compare.js"],
+        assets: &["survives.css", "compare.css", "files.css", "compare.js"],
     };
     Ok(layout.render_page(&head, &main_html))
 }
 
 fn fold(title: &str, content: &str) -> Markup {
     html! { summary { strong { (title) } span { (content) } } }
-}
-
-fn list(query: &WhatIfQuery, parts: &Parts) -> Markup {
-    html! {
-        div id="options" {
-            div class="heads" aria-hidden="true" { span { "The change" } span { "What you gain" } span { "What it costs" } }
-            @for row in ROWS {
-                div class="option" id=(row) hidden[parts.get(&format!("{row}-name")).0.is_empty()] {
-                    @for cell in ["name", "gain", "cost"] {
-                        @let id = format!("{row}-{cell}");
-                        div class={ "option-" (cell) } id=(id) { (parts.get(&id)) }
-                    }
-                }
-            }
-        }
-        div class="folds" {
-            details id="something-else" {
-                (fold("Something else", "Change the replication factor, the volumes or another setting"))
-                (facts_of_after(query, parts))
-            }
-            a id="new-values" href="plan.html" { strong { "I already have the new values" } span { "Check them before you merge" } }
-        }
-    }
 }
 
 fn facts_of_after(query: &WhatIfQuery, parts: &Parts) -> Markup {

@@ -7,6 +7,7 @@ mod answer_page;
 mod cache_busting;
 mod compare;
 mod editor;
+mod experiment;
 mod fields;
 mod files_bar;
 mod hashed;

@@ -1,4 +1,4 @@
-//! Renders "Before you merge", in the layout of Change it. The page opens with an example, whose answer is computed here.
+//! Renders "Before you merge", in the layout of The steps. The page opens with an example, whose answer is computed here.
 
 use maud::{Markup, PreEscaped, html};
 use ringside_whatif::SITE_PLACEHOLDER;
@@ -25,7 +25,7 @@ pub(crate) fn build_page(layout: &PageLayout) -> Result<String, SiteError> {
     let main_html = html! {
         main class="whatif" id="main" tabindex="-1" data-site=(SITE_PLACEHOLDER) {
             section class="compare plan" {
-                (questions::render_menu(PLAN, None))
+                (questions::render_menu(PLAN))
                 div class="change-bar" {
                     p id="changed" {
                         strong id="example" { "An example, not your cluster" }

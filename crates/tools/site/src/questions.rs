@@ -1,14 +1,18 @@
 //! The pages of What if, and the menu above them.
 
 use maud::{Markup, html};
+use ringside_whatif::experiment::presets::Preset;
+
+use crate::experiment;
 
 pub(crate) const FRONT_TITLE: &str = "What your cluster survives";
+pub(crate) const TRY_TITLE: &str = "Try a change";
 /// The table's heading, until the reader has a cluster.
 pub(crate) const EXAMPLE_TITLE: &str = "What this example survives";
 
-/// Each with its short title. Only the first is in the menu: a row, a fact or an essay leads to the others.
+/// Each with its short title. None is in the menu: a row, a fact or an essay leads to them.
 const QUESTIONS: [(&str, &str); 12] = [
-    ("compare", "Change it"),
+    ("compare", "The steps"),
     (PLAN, "Before you merge"),
     ("add-ingesters", "Add ingesters"),
     ("restart", "Restart them all"),
@@ -32,23 +36,39 @@ pub(crate) fn short_title(name: &str) -> &'static str {
     QUESTIONS.into_iter().find(|(other, _)| *other == name).map_or("", |(_, title)| title)
 }
 
-/// `current` is empty for the table. `comparison` has the cluster with which "Change it" opens.
-pub(crate) fn render_menu(current: &str, comparison: Option<&str>) -> Markup {
+/// `current` is empty for the table.
+pub(crate) fn render_tabs(current: &str) -> Markup {
     let mark = |name| (name == current).then_some("page");
-    let is_in_menu = matches!(current, "" | "compare");
-    let change_link = comparison.map_or("compare.html".to_owned(), |query| format!("compare.html?{query}"));
+    html! {
+        // Stored links use this anchor for the other questions.
+        nav id="others" aria-label="What if" {
+            a href="index.html" aria-current=[mark("")] { "What you survive" }
+            a id="try" href="try.html" aria-current=[mark(experiment::PAGE)] { (TRY_TITLE) }
+            @if !matches!(current, "" | experiment::PAGE) {
+                strong class=[matches!(current, PLAN | "compare").then_some("below")] aria-current="page" { (short_title(current)) }
+            }
+        }
+    }
+}
+
+pub(crate) fn render_menu(current: &str) -> Markup {
     html! {
         div class="crumbs" {
-            // Stored links use this anchor for the other questions.
-            nav id="others" aria-label="What if" {
-                a href="index.html" aria-current=[mark("")] { "What you survive" }
-                a id=[(comparison.is_some() || current == "compare").then_some("compare")] href=(change_link) aria-current=[mark("compare")] { (short_title("compare")) }
-                @if !is_in_menu { strong class=[(current == PLAN).then_some("below")] aria-current="page" { (short_title(current)) } }
-                @if current == "compare" { strong class="below" id="steps-crumb" aria-current="page" hidden { "The steps" } }
-            }
+            (render_tabs(current))
             button type="button" class="line" id="open-share" { "Share…" }
         }
     }
+}
+
+/// The experiment that asks the same with a change beside it.
+pub(crate) fn find_preset(name: &str) -> Option<&'static Preset> {
+    Preset::named(match name {
+        "heartbeats" => "heartbeat-timeout",
+        "store" => "consul",
+        "restart" => "no-volumes",
+        "lose-a-zone" => "zones",
+        _ => return None,
+    })
 }
 
 #[cfg(test)]

@@ -27,7 +27,7 @@ pub(crate) fn build_page(layout: &PageLayout, example: &Example) -> Result<Strin
             data-settings=[state["settings"].as_str()] data-cluster=[state["cluster"].as_str()]
         {
             section {
-                (questions::render_menu("", state["comparison"].as_str()))
+                (questions::render_menu(""))
                 (files_bar(part("examples").0))
                 form id="knobs" class="settings facts" {
                     button type="button" class="line" id="fact-cluster" aria-expanded="false" { (part("fact-cluster")) }

@@ -6,7 +6,6 @@ use std::thread;
 
 use maud::{Markup, PreEscaped, html};
 use ringside_whatif::cluster::examples::EXAMPLES;
-use ringside_whatif::compare::comparison_query;
 use ringside_whatif::supplement::{AnswerTable, Supplement};
 use ringside_whatif::{
     Parameter, QUESTIONS, Question, SITE_PLACEHOLDER, WhatIfAnswer, WhatIfQuery, WhatifError,
@@ -17,7 +16,7 @@ use crate::answer_page::{ask, share_dialog, trial_notice};
 use crate::fields::{CLUSTER_SETTINGS, fact, field, more_button};
 use crate::learn::page_layout::{PageHead, PageLayout, Section, SiteAddresses};
 use crate::pack::{self, SiteError};
-use crate::{compare, plan, questions, survives};
+use crate::{compare, experiment, plan, questions, survives};
 
 /// Each chart is rendered at two widths, in CSS pixels. The style sheet shows the one that fits the viewport.
 const WIDE_CHART_WIDTH: f64 = 920.0;
@@ -40,6 +39,7 @@ pub(crate) fn write(dist: &Path, addresses: &SiteAddresses) -> Result<(), SiteEr
             .map(|question| scope.spawn(move || save(question.name, render_page(question, layout)?)))
             .collect();
         save(questions::PLAN, plan::build_page(layout)?)?;
+        save(experiment::PAGE, experiment::build_page(layout))?;
         save(compare::NAME, compare::build_page(layout)?)?;
         for (index, example) in EXAMPLES.iter().enumerate() {
             let page = survives::build_page(layout, example)?;
@@ -72,10 +72,9 @@ fn answer_section(query: &WhatIfQuery, answer: &WhatIfAnswer, file: &str) -> Mar
     let rows = answer.table_rows();
     let watch_url = answer.link_from_start().map(|link| format!("../#/simulate?{link}"));
     let supplement = Supplement::of(query);
-    let comparison = has_cluster(query).then(|| comparison_query(query));
     html! {
         section {
-            (questions::render_menu(query.question.name, comparison.as_deref()))
+            (questions::render_menu(query.question.name))
             (settings_form(query))
             (trial_notice())
             p class="note" role="status" id="carried" {}
@@ -107,6 +106,9 @@ fn answer_section(query: &WhatIfQuery, answer: &WhatIfAnswer, file: &str) -> Mar
                 @if let Some(row) = rows.get(answer.marked) { (row.tooltip) }
             }
             p class="note" id="method" { (answer.method) }
+            @if let Some(preset) = questions::find_preset(query.question.name) {
+                p class="note" { (questions::TRY_TITLE) ": " a href={ "try.html?preset=" (preset.name) } { (preset.question) } }
+            }
             details id="numbers" {
                 summary { "Numbers and files" }
                 p class="row" id="files" {

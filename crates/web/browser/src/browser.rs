@@ -147,6 +147,13 @@ pub fn navigate(hash: &str) {
     }
 }
 
+/// Leaves this page for another.
+pub fn go_to(address: &str) {
+    if let Some(window) = window() {
+        let _ = window.location().assign(address);
+    }
+}
+
 /// Changes the URL's hash without adding a history entry.
 pub fn replace_hash(hash: &str) {
     if let Some(history) = window().and_then(|window| window.history().ok()) {

@@ -2,13 +2,12 @@
 //! other.
 
 use js_sys::Reflect;
-use ringside_cluster::facts::{ClusterFacts, Fact, Storage};
 use ringside_cluster::shape::ClusterShape;
 use ringside_cluster::shape::presets::DESCRIBED_NAME;
 use ringside_engine::base::time::Instant;
-use ringside_engine::sim::{ChunkStorage, RunSettings, Scenario};
+use ringside_engine::sim::{RunSettings, Scenario};
 use ringside_simulator::setup::from_ring::ScenarioAt;
-use ringside_simulator::setup::tab_cluster::{ClusterSource, TabCluster};
+use ringside_simulator::setup::tab_cluster::{ClusterSource, TabCluster, facts_of_run};
 use ringside_simulator::setup::trial::name_trial;
 use ringside_simulator::share::RunLink;
 use serde_json::Value;
@@ -82,34 +81,16 @@ impl CarriedCluster {
         name_trial(&self.0.list_changes()).unwrap_or_else(|| usual.to_owned())
     }
 
-    /// `described` has what the run doesn't show.
-    pub fn facts_of(spec: &Scenario, described: Option<ClusterFacts>) -> ClusterFacts {
-        let mut facts = described.unwrap_or_else(|| {
-            let mut facts = ClusterFacts::BLANK;
-            facts.set_volumes(&Fact::Stated(spec.settings.volumes, None));
-            if spec.settings.chunks == ChunkStorage::Filesystem {
-                facts.set_storage(&Fact::Stated(Storage::Filesystem, None));
-            }
-            facts
-        });
-        let ClusterShape { ingesters, zones, is_zone_aware, .. } = ClusterShape::of(spec);
-        facts.ingesters.update(ingesters);
-        facts.zones.update(if zones > 1 { zones } else { 0 });
-        facts.zone_awareness.update(is_zone_aware || zones == 1);
-        facts.update_from(&spec.options);
-        facts
-    }
-
     /// The tab's cluster once a run has other settings. For a run of that cluster they are a trial, which its title names.
     pub fn follow_edit(spec: &Scenario, edited: &mut Scenario) -> Self {
         let mut carried = Self::load_or_empty();
         let is_carried =
             !carried.0.is_empty() && spec.name == DESCRIBED_NAME && spec.title == carried.title();
         if is_carried {
-            let [before, after] = [spec, &*edited].map(|run| Self::facts_of(run, Some(carried.0.facts())));
+            let [before, after] = [spec, &*edited].map(|run| facts_of_run(run, Some(carried.0.facts())));
             carried.0.try_changes(&before, &after);
         } else {
-            carried.0.visit(ClusterSource::Simulate, &Self::facts_of(edited, None));
+            carried.0.visit(ClusterSource::Simulate, &facts_of_run(edited, None));
         }
         if spec.name == DESCRIBED_NAME {
             edited.title = carried.title();

@@ -1,5 +1,5 @@
 //! The two layouts of an answer. A ring gets Simulate's: the story beside the picture, and the lanes below. Logs, and
-//! all of the steps, get that of Change it. Both arrange the same elements, so nothing is lost in between.
+//! all of the steps, get that of a change's steps. Both arrange the same elements, so nothing is lost in between.
 
 use leptos::prelude::*;
 

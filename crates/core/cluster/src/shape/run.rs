@@ -100,6 +100,11 @@ impl ClusterShape {
         usual
     }
 
+    /// What a run has for this setting.
+    pub fn tuned(self, setting: Tunable) -> u32 {
+        self.tuning.or(&self.usual_tuning()).number(setting)
+    }
+
     pub fn index_intervals(self) -> IndexIntervals {
         let resync_interval = GoDuration::millis(self.tuning.number(Tunable::ResyncInterval).into());
         IndexIntervals { resync_interval, ..IndexIntervals::default() }

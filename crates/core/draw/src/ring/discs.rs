@@ -183,12 +183,12 @@ pub(super) fn paint_badge(
 /// Labels each disc with the part of its ingester's name that differs from the others.
 fn paint_disc_labels(
     view: &RingView,
-    Overlays { unready, is_bare, .. }: &Overlays,
+    Overlays { unready, is_bare, has_short_names, .. }: &Overlays,
     layout: &RingLayout,
     shades: &[Shade],
     scene: &mut Scene,
 ) {
-    let prefix_len = view.common_name_prefix().len();
+    let prefix_len = if *has_short_names { 0 } else { view.common_name_prefix().len() };
     let zoned_names = if *is_bare { None } else { names_with_zones(view, prefix_len, layout) };
     for (index, ingester) in view.ingesters.iter().enumerate() {
         let name = zoned_names.as_ref().map_or(&ingester.name[prefix_len..], |names| &names[index]);

@@ -16,6 +16,7 @@ mod newcomers;
 mod occupancy;
 mod outlook;
 mod plain;
+mod schematic;
 mod stream;
 #[cfg(test)]
 mod tests;
@@ -39,6 +40,7 @@ use occupancy::Occupancy;
 pub use outlook::Outlook;
 pub use plain::{HANDLE_RADIUS, Heartbeat, Hop, RingParts};
 use ringside_engine::sim::lines::IngesterPhase;
+pub use schematic::{MAX_DISCS, SchematicPod, paint_schematic};
 pub use stream::StreamInteraction;
 use stream::StreamPainter;
 pub use stream::cloud::{Assignment, StreamCloud};
@@ -117,6 +119,8 @@ pub struct Overlays {
     pub is_compact: bool,
     /// Set for a ring that explains one idea. Its band and tokens are larger, and it has fewer labels.
     pub is_bare: bool,
+    /// Set if the view only has some of the ingesters, whose names are already as short as they can be.
+    pub has_short_names: bool,
     /// Set if panels narrow the canvas, so that the walk’s strip doesn’t come and go with them.
     pub keeps_strip: bool,
     /// Set for a ring with a caption that explains it. It has neither the walk’s strip nor a key.

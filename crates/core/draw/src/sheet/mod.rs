@@ -1,8 +1,10 @@
 //! `Sheet`: an image that is filled from top to bottom with headings, pictures, verdicts and notes.
 
+mod comparison;
 mod steps;
 mod verdicts;
 
+pub use comparison::{Lane, SidePicture};
 pub use steps::{Content, RING_SIZE, SheetStep, describe_symbols};
 use verdicts::paint_list;
 pub use verdicts::{RequestError, Tone, Verdict};
@@ -66,6 +68,12 @@ impl Sheet {
         let width = self.inner_width().min(420.0);
         let corner = Point::new((self.width - width) / 2.0, self.y + GAP);
         self.y += GAP + paint_list(verdicts, corner, Size { width, height: 0.0 }, &mut self.scene);
+    }
+
+    pub fn add_text(&mut self, text: &str) {
+        self.y += GAP + 6.0;
+        self.add_paragraph(text, Font { size: 13.0, role: Role::Ink, ..NOTE });
+        self.y -= GAP;
     }
 
     /// The credit stands at the right of the last line, or below it.

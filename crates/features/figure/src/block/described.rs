@@ -109,7 +109,7 @@ fn read_settings(block: &FigureBlock) -> Result<Vec<(&'static str, String)>, Blo
     Ok(settings)
 }
 
-fn read_value(name: &str, text: &str) -> Result<String, String> {
+pub(super) fn read_value(name: &str, text: &str) -> Result<String, String> {
     let value = match (to_written_word(name, text), parse_time(text)) {
         _ if name == "zones" && text.parse::<i64>().is_err() => zone_names(text)?.len().to_string(),
         (Some(word), _) => word.to_owned(),
@@ -220,10 +220,7 @@ fn list_conflicts(block: &FigureBlock, facts: &ClusterFacts) -> Vec<Warning> {
 
 /// The cluster at the moment when readers see it, and how its ingesters restart.
 pub(super) fn build_run(block: &FigureBlock) -> Result<(RunLink, Restarts), BlockError> {
-    let mut facts = read_cluster(block)?;
-    if needs_services(&facts) {
-        assume_services(&mut facts);
-    }
+    let facts = with_services(read_cluster(block)?);
     if let (Some(finding), Some(entry)) = (&facts.stopped_by, block.entry(SOURCES)) {
         return Err(entry.error(join_sentences([&*finding.words.what, &*finding.words.explanation])));
     }
@@ -267,6 +264,18 @@ pub(super) fn build_run(block: &FigureBlock) -> Result<(RunLink, Restarts), Bloc
     Ok((RunLink { at: Instant::START + START, ..RunLink::new(spec) }, restarts))
 }
 
+/// With the assumptions of a run for what is unknown.
+pub fn to_shape(facts: &ClusterFacts) -> ClusterShape {
+    ClusterShape::settle(&with_services(facts.clone())).deployed()
+}
+
+fn with_services(mut facts: ClusterFacts) -> ClusterFacts {
+    if needs_services(&facts) {
+        assume_services(&mut facts);
+    }
+    facts
+}
+
 /// Whether it matters to a run where the Services send requests.
 fn needs_services(facts: &ClusterFacts) -> bool {
     let shape = ClusterShape::settle(facts);
@@ -274,7 +283,7 @@ fn needs_services(facts: &ClusterFacts) -> bool {
 }
 
 /// For readers, who don't know the names of a block's lines.
-fn describe_unknown(facts: &ClusterFacts) -> String {
+pub fn describe_unknown(facts: &ClusterFacts) -> String {
     let assumed = ClusterFacts::NAMES.iter().filter_map(|name| {
         let Fact::Unknown(_, candidates) = facts.get(name) else { return None };
         Some(match (*name, candidates.first()?.as_str()) {
@@ -411,16 +420,20 @@ fn write_choices(assumed: Option<&str>, candidates: &str) -> String {
 
 /// Replaces the lines of a block that choose its cluster, and keeps all others as they are.
 pub fn replace_lines(text: &str, cluster: &str) -> String {
-    let mut is_in_cluster_line = false;
+    cluster.to_owned() + &drop_lines(text, &|key| shapes_cluster(key) || key == "t")
+}
+
+/// The text without the lines of some keys, and without the lists below those.
+pub fn drop_lines(text: &str, is_dropped: &dyn Fn(&str) -> bool) -> String {
+    let mut is_in_dropped_line = false;
     let mut kept = String::new();
     for line in text.lines() {
         if !line.starts_with([' ', '\t', '-']) {
-            let key = line.split_once(':').map_or("", |(key, _)| key.trim());
-            is_in_cluster_line = shapes_cluster(key) || key == "t";
+            is_in_dropped_line = is_dropped(line.split_once(':').map_or("", |(key, _)| key.trim()));
         }
-        if !is_in_cluster_line {
+        if !is_in_dropped_line {
             kept.extend([line, "\n"]);
         }
     }
-    cluster.to_owned() + &kept
+    kept
 }

@@ -32,7 +32,7 @@ pub struct Draft {
 pub struct Review {
     pub errors: Vec<BlockError>,
     pub warnings: Vec<Warning>,
-    /// The run that readers see, unless there are errors or it is a table.
+    /// The run that readers see, unless there are errors, or it is a table or an experiment.
     pub spec: Option<FigureSpec>,
 }
 
@@ -69,6 +69,8 @@ impl Draft {
             entries: Vec::new(),
             actions: String::new(),
             steps: Vec::new(),
+            events: Vec::new(),
+            changes: Vec::new(),
             first_line,
             has_past: false,
         };
@@ -105,6 +107,18 @@ impl Draft {
         match &*entry.key {
             "do" => entry.items.iter().for_each(|(line, action)| self.add_action(*line, action)),
             "wait" => self.add_action(entry.line, &format!("wait {}", entry.value())),
+            key @ ("event" | "compare") => {
+                let to_entry = |item: &(usize, String)| Entry {
+                    line: item.0,
+                    key: key.to_owned(),
+                    items: vec![item.clone()],
+                };
+                if entry.items.is_empty() {
+                    return Err(entry.error("Enter a value, as in “event: crash” or “compare: gateway=2”."));
+                }
+                let entries = if key == "event" { &mut self.block.events } else { &mut self.block.changes };
+                entries.extend(entry.items.iter().map(to_entry));
+            }
             "step" => {
                 self.block.steps.push(StoryStep::new(&entry));
                 if self.block.steps.len() == MAX_STEPS + 1 {
@@ -149,6 +163,9 @@ impl Draft {
 
     fn check_combination(&self) -> Option<BlockError> {
         let block = &self.block;
+        if block.is_experiment() {
+            return block.check_experiment_lines();
+        }
         let find = |keys: &[&str]| block.entries.iter().find(|entry| keys.contains(&&*entry.key));
         if block.is_described()
             && let Some(entry) = find(&["scenario", "state", "ring"])
@@ -225,7 +242,10 @@ impl Draft {
 
     fn check(&self, file: Option<&str>) -> Result<(Option<FigureSpec>, Schedule), BlockError> {
         let block = &self.block;
-        if block.kind() == BlockKind::Table {
+        if matches!(block.kind(), BlockKind::Table | BlockKind::Experiment) {
+            if block.is_experiment() && block.check_experiment_lines().is_none() {
+                block.to_experiment()?;
+            }
             let mut found = Schedule::default();
             found.warnings.extend(described::warn_of_volumes(block, &described::read_cluster(block)?));
             return Ok((None, found));
@@ -278,9 +298,9 @@ impl Draft {
 
     fn list_misplaced_lines(&self) -> Vec<Warning> {
         let first_step = self.block.steps.first().map_or(usize::MAX, |step| step.line);
-        let is_table = self.block.kind() == BlockKind::Table;
+        let needs_site = matches!(self.block.kind(), BlockKind::Table | BlockKind::Experiment);
         let doubt = |entry: &Entry| match &*entry.key {
-            "site" if !is_table => Some(Doubt::SiteWithoutTable),
+            "site" if !needs_site => Some(Doubt::SiteWithoutTable),
             _ if entry.line < first_step => None,
             "view" => Some(Doubt::ViewInStep),
             key if shapes_cluster(key) || matches!(key, "seed" | "t" | "tokens" | "stream" | "observer") => {

@@ -42,7 +42,9 @@ pub(super) fn check_key(entry: &Entry, keys: &str) -> Result<(), UnknownKey> {
     let is_figure = keys == KEYS;
     let mut known: Vec<_> = keys.split(", ").map(str::to_owned).collect();
     if is_figure {
-        known.extend(["step", "id", "site"].into_iter().chain(STEP_KEYS).map(str::to_owned));
+        known.extend(
+            ["step", "id", "site", "event", "compare"].into_iter().chain(STEP_KEYS).map(str::to_owned),
+        );
         known.extend(cluster_keys());
     }
     if known.contains(&entry.key) {
@@ -71,7 +73,7 @@ pub(super) fn check_key(entry: &Entry, keys: &str) -> Result<(), UnknownKey> {
     let reason = match meant {
         Some(key) => format!("There is no such key. Did you mean “{key}”?"),
         None if is_figure => format!(
-            "There is no such key. These are: mode, storage, step, button, draw, picture, reset, when, {keys}, and What if’s other settings."
+            "There is no such key. These are: mode, storage, step, button, draw, picture, reset, when, event, compare, {keys}, and What if’s other settings."
         ),
         None => format!("There is no such key. These are: {keys}."),
     };

@@ -7,6 +7,7 @@ mod cluster;
 pub mod described;
 mod draft;
 mod error;
+pub mod experiment;
 mod keys;
 mod limits;
 pub mod log;
@@ -56,6 +57,8 @@ pub enum BlockKind {
     Story,
     /// The table of what the cluster survives.
     Table,
+    /// The same events with and without a change.
+    Experiment,
 }
 
 /// The lines of a block that describes a figure.
@@ -67,6 +70,9 @@ pub struct FigureBlock {
     /// name that line.
     actions: String,
     steps: Vec<StoryStep>,
+    /// The lines `event` and `compare`.
+    events: Vec<Entry>,
+    changes: Vec<Entry>,
     /// The number of its first line in the text.
     first_line: usize,
     /// Set for each run of a story with resets. It then starts with an hour of logs, at the same moment as in the table.
@@ -81,8 +87,7 @@ impl FigureBlock {
     /// The first `ringside` block of a page, or lines without a fence.
     pub fn find_in(page: &str) -> Result<Self, BlockError> {
         if let Some(block) = Page::read(page).first_figure() {
-            let lines: Vec<_> = (block.offset + 1..).zip(block.text.lines()).collect();
-            return Self::from_lines(&lines, KEYS);
+            return block.parse();
         }
         let lines = page::bare_lines(page).ok_or(BlockError::NoBlock)?;
         Self::from_lines(&lines, KEYS).map_err(|error| match error {
@@ -96,7 +101,9 @@ impl FigureBlock {
     }
 
     pub fn kind(&self) -> BlockKind {
-        if self.get("view").as_deref() == Some("survives") {
+        if self.is_experiment() {
+            BlockKind::Experiment
+        } else if self.get("view").as_deref() == Some("survives") {
             BlockKind::Table
         } else if !self.steps.is_empty() {
             BlockKind::Story

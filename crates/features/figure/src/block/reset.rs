@@ -8,7 +8,7 @@ use ringside_engine::base::time::Instant;
 
 use super::error::BlockError;
 use super::keys::needs_description;
-use super::syntax::Entry;
+use super::syntax::{Entry, split_pairs};
 use super::{FigureBlock, Schedule};
 use crate::spec::FigureSpec;
 
@@ -39,25 +39,31 @@ impl Reset {
             return Ok(is_on.then(|| Self { settings: Vec::new() }));
         }
 
-        let mut settings: Vec<Entry> = Vec::new();
-        for pair in text.split(',') {
-            let (name, value) = pair.split_once('=').unwrap_or_default();
-            let (key, value) = (name.trim().replace('_', "-"), value.trim());
-            if key.is_empty() || value.is_empty() || value.contains('=') {
-                return Err(
-                    entry.error("Enter yes, or settings with commas between them: gateway=2, volumes=on.")
-                );
-            } else if !ClusterFacts::is_setting(&key.replace('-', "_")) || key == SOURCES {
-                return Err(entry.error(format!(
-                    "There is no setting “{key}”. A reset takes cluster lines, such as “ingesters” or “volumes”."
-                )));
-            } else if settings.iter().any(|other| other.key == key) {
-                return Err(entry.error(format!("{key} is there twice.")));
-            }
-            settings.push(Entry { line: entry.line, key, items: vec![(entry.line, value.to_owned())] });
-        }
+        let mut settings = Vec::new();
+        read_settings(entry, &mut settings)?;
         Ok(Some(Self { settings }))
     }
+}
+
+/// Adds those of a line `reset` or `compare`, as cluster lines.
+pub(super) fn read_settings(entry: &Entry, settings: &mut Vec<Entry>) -> Result<(), BlockError> {
+    let (start, subject) =
+        if entry.key == "reset" { ("Enter yes, or", "A reset") } else { ("Enter", "This line") };
+    for (key, value) in split_pairs(&entry.value()) {
+        if key.is_empty() || value.is_empty() || value.contains('=') {
+            return Err(
+                entry.error(format!("{start} settings with commas between them: gateway=2, volumes=on."))
+            );
+        } else if !ClusterFacts::is_setting(&key.replace('-', "_")) || key == SOURCES {
+            return Err(entry.error(format!(
+                "There is no setting “{key}”. {subject} takes cluster lines, such as “ingesters” or “volumes”."
+            )));
+        } else if settings.iter().any(|other| other.key == key) {
+            return Err(entry.error(format!("{key} is there twice.")));
+        }
+        settings.push(Entry { line: entry.line, key, items: vec![(entry.line, value)] });
+    }
+    Ok(())
 }
 
 impl StoryRun {
@@ -93,11 +99,10 @@ impl FigureBlock {
                 actions.map(|(line, text)| if own_lines.contains(&line) { text } else { "" }).collect();
 
             let mut block = Self {
-                entries: self.entries.clone(),
                 actions: actions.join("\n"),
                 steps: runs[index].to_vec(),
-                first_line: self.first_line,
                 has_past: true,
+                ..self.clone()
             };
             for setting in block.steps[0].reset.take().into_iter().flat_map(|reset| reset.settings) {
                 block.entries.retain(|entry| entry.key != setting.key);

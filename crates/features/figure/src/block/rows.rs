@@ -4,13 +4,14 @@ use std::time::Duration;
 
 use ringside_change::cluster::POD_REPLACEMENT;
 use ringside_change::event::Event;
+use ringside_change::experiment::incident::write_time;
 use ringside_change::judge::eviction_order;
 use ringside_change::outcome::{EventOutcome, LineOutcome};
 use ringside_change::release::to_cluster;
 use ringside_cluster::facts::Machines;
 use ringside_cluster::shape::ClusterShape;
 use ringside_engine::base::time::Instant;
-use ringside_engine::sim::{GATEWAY_REPLACEMENT_TIME, GoDuration, Options, PodGroup, Repair, gateway_name};
+use ringside_engine::sim::{GATEWAY_REPLACEMENT_TIME, Options, PodGroup, Repair, gateway_name};
 
 use super::described::read_cluster;
 use super::limits::MAX_POD_SECONDS;
@@ -132,6 +133,9 @@ impl Subject {
             Event::RingStoreOutage { .. } => {
                 ("do: stop the store\n".to_owned(), own_secs, "do: start the store\n".to_owned())
             }
+            Event::Reclaim { .. } | Event::Cut { .. } | Event::Scale { .. } | Event::BlockedGossip { .. } => {
+                unreachable!("only experiments have {event:?}")
+            }
         };
         let recovery_secs = (self.start_secs() + standstill_secs).max(90).next_multiple_of(30);
         let recovery_secs = recovery_secs.min(self.max_secs.saturating_sub(secs));
@@ -180,7 +184,6 @@ impl Subject {
 /// One line waits for at most an hour.
 pub fn write_wait(secs: u64) -> String {
     let parts = std::iter::repeat_n(3_600, (secs / 3_600) as usize).chain([secs % 3_600]);
-    let to_line =
-        |secs| format!("wait: {}\n", GoDuration::secs(secs)).replace("m0s", "m").replace("h0m", "h");
+    let to_line = |secs| format!("wait: {}\n", write_time(secs));
     parts.filter(|secs| *secs > 0).map(to_line).collect()
 }

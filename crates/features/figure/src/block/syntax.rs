@@ -166,3 +166,12 @@ pub(super) fn unquote(text: &str) -> String {
     }
     serde_json::from_str(text).unwrap_or_else(|_| text.to_owned())
 }
+
+/// A line's value as it was typed, which may be wrong: an event's name with its parameters, or settings.
+pub fn split_pairs(text: &str) -> Vec<(String, String)> {
+    let to_pair = |part: &str| {
+        let (name, value) = part.split_once('=').unwrap_or((part, ""));
+        (name.trim().replace('_', "-"), value.trim().to_owned())
+    };
+    text.split(',').map(to_pair).collect()
+}

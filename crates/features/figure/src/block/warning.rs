@@ -28,7 +28,7 @@ pub enum Doubt {
     LineInStep { key: String },
     #[error("“view” applies to every step. Move it above the first step, or use “picture” for this one.")]
     ViewInStep,
-    #[error("This has no effect, because only “view: survives” needs a site.")]
+    #[error("This has no effect, because only a table or an experiment needs a site.")]
     SiteWithoutTable,
     #[error("This cluster is simulated as {simulated}, because it has zones.")]
     OtherMode { simulated: &'static str },

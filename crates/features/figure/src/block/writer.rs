@@ -15,7 +15,7 @@ use ringside_simulator::setup::own_cluster::an_hour_of_lines;
 use ringside_simulator::share::{LinkError, RunLink};
 
 use super::FigureBlock;
-use super::described::write_lines;
+use super::described::{write_lines, write_reset};
 use super::retold::{Deed, ToldStep, divide_into_steps};
 use super::rows::write_wait;
 
@@ -48,6 +48,23 @@ pub fn write_block(state: &str, cluster: &str) -> Result<String, LinkError> {
     } else {
         text
     })
+}
+
+/// The run's actions, on the clusters with the written forms `before` and `after`. Without any, a pod crashes.
+pub fn write_experiment(
+    state: &str,
+    before: &str,
+    after: &str,
+) -> Result<String, Box<dyn std::error::Error>> {
+    let steps = RunLink::from_query_string(state)?.map(|link| link.scenario.steps).unwrap_or_default();
+    let own: Vec<_> = TimedCommand::in_order(&steps).filter(|step| **step != an_hour_of_lines()).collect();
+
+    let mut text = write_lines(before, None)? + if own.is_empty() { "\nevent: crash\n" } else { "\n" };
+    for (step, next) in own.iter().zip(own.iter().skip(1).chain(own.last())) {
+        text.extend(write_action(&step.command).map(|action| format!("do: {action}\n")));
+        text += &write_wait(to_secs(next.instant()) - to_secs(step.instant()));
+    }
+    Ok(text + &format!("compare: {}\n", write_reset(before, after)?))
 }
 
 /// The lines that choose what the picture shows.

@@ -6,7 +6,7 @@ use crate::block::FigureBlock;
 use crate::block::described::to_query_string;
 use crate::block::reset::DEFAULT;
 
-/// The settings that "Change it" can change. A test in `whatif` holds them to that page.
+/// The settings that the page of the steps can change. A test in `whatif` holds them to that page.
 pub const COMPARABLE_SETTINGS: [&str; 16] = [
     "ingesters",
     "zones",

@@ -1,4 +1,4 @@
-//! Renders a plan as HTML fragments, in the markup of Change it's panels and steps.
+//! Renders a plan as HTML fragments, in the markup of a comparison's panels and steps.
 
 use maud::{Markup, PreEscaped, html};
 use ringside_draw::svg::replace_forbidden_chars;

@@ -2,6 +2,7 @@
 //! seek or search in progress.
 
 pub mod compare;
+mod difference;
 mod following;
 mod history;
 pub mod pace;

@@ -1,8 +1,9 @@
 //! What a browser tab knows about clusters. What if, Simulate and Embed share it through the session storage.
 
-use ringside_cluster::facts::{ClusterFacts, Fact, Named, SOURCES};
+use ringside_cluster::facts::{ClusterFacts, Fact, Named, SOURCES, Storage};
 use ringside_cluster::shape::ClusterShape;
 use ringside_engine::base::query;
+use ringside_engine::sim::{ChunkStorage, Scenario};
 
 use super::trial::{Settings, WAS, decode, encode, list_changes, read_facts, value, write_facts};
 
@@ -249,6 +250,24 @@ impl TabCluster {
             self.visit(ClusterSource::Form, &self.facts());
         }
     }
+}
+
+/// `described` has what the run doesn't show.
+pub fn facts_of_run(spec: &Scenario, described: Option<ClusterFacts>) -> ClusterFacts {
+    let mut facts = described.unwrap_or_else(|| {
+        let mut facts = ClusterFacts::BLANK;
+        facts.set_volumes(&Fact::Stated(spec.settings.volumes, None));
+        if spec.settings.chunks == ChunkStorage::Filesystem {
+            facts.set_storage(&Fact::Stated(Storage::Filesystem, None));
+        }
+        facts
+    });
+    let ClusterShape { ingesters, zones, is_zone_aware, .. } = ClusterShape::of(spec);
+    facts.ingesters.update(ingesters);
+    facts.zones.update(if zones > 1 { zones } else { 0 });
+    facts.zone_awareness.update(is_zone_aware || zones == 1);
+    facts.update_from(&spec.options);
+    facts
 }
 
 #[cfg(test)]

@@ -6,6 +6,7 @@
 
 mod anonymize;
 pub mod embed;
+pub mod experiment;
 mod file;
 mod fingerprint;
 pub mod lanes;

@@ -5,6 +5,7 @@ mod healing;
 pub mod heartbeat_spread;
 pub mod inspect;
 pub mod islands;
+pub mod lanes;
 pub mod ring_view;
 pub(super) mod series;
 pub(crate) mod service_status;

@@ -6,7 +6,6 @@ use ringside_simulator::setup::trial::WAS;
 use super::COMPARE;
 use super::model::{Comparison, Metric};
 use crate::WhatIfQuery;
-use crate::cluster::Settings;
 use crate::cluster::carry::{WORKLOAD_SETTINGS, decode, encode, number, value};
 
 /// `None` unless some question has this row's number for the second cluster.
@@ -63,11 +62,7 @@ pub(super) fn question_behind(
 
 /// The query string with which Compare starts from a question's cluster.
 pub fn comparison_query(query: &WhatIfQuery) -> String {
-    start_comparison(decode(&query.to_query_string()))
-}
-
-/// Takes the settings of any question.
-pub(crate) fn start_comparison(mut settings: Settings) -> String {
+    let mut settings = decode(&query.to_query_string());
     let grown = number(&settings, "ingesters").zip(number(&settings, "added"));
     if value(&settings, "zone_awareness") == "off" || number(&settings, "zones").is_none_or(|zones| zones < 2)
     {

@@ -15,7 +15,6 @@ mod links;
 mod model;
 #[cfg(test)]
 mod own_files_tests;
-mod quote;
 #[cfg(test)]
 mod result_tests;
 mod size;
@@ -33,8 +32,6 @@ mod words;
 use std::time::Duration;
 
 pub use links::comparison_query;
-pub(crate) use links::start_comparison;
-use maud::Markup;
 use model::{Assumptions, Comparison, Metric};
 use ringside_change::release::{Mode, Release};
 use ringside_change::route::ChangeRoute;
@@ -277,16 +274,6 @@ pub fn comparison_route(query: &WhatIfQuery) -> Option<ChangeRoute> {
 /// Why a comparison has no steps, if something keeps them from being offered.
 pub(crate) fn describe_obstacle(query: &WhatIfQuery) -> Option<String> {
     compare(query).describe_obstacle()
-}
-
-/// The gain and the cost, for a row of the list of changes.
-pub(crate) fn quote_change(query: &WhatIfQuery) -> [Markup; 2] {
-    let mut comparison = compare(query);
-    if comparison.has_steps() {
-        comparison.runs = Some(comparison.run_steps(&mut |_| {}));
-        comparison = comparison.with_changes();
-    }
-    [comparison.quote_gain(), comparison.quote_cost()]
 }
 
 /// That part of the Markdown, which needs no simulation. It is empty if there are no steps.

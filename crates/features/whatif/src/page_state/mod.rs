@@ -19,7 +19,7 @@ use crate::cluster::carry::{WORKLOAD_SETTINGS, decode, encode, number, value};
 use crate::cluster::open::CHART_VERSION;
 use crate::cluster::strip::render_strip;
 use crate::cluster::trial::render_notice;
-use crate::compare::{SPARES, start_comparison};
+use crate::compare::SPARES;
 use crate::{FOLDER_SETTINGS, WhatIfQuery, WhatifError};
 
 /// The settings that each of the two clusters of a comparison has. Those of the second start with `after_`.
@@ -167,18 +167,8 @@ impl PageState {
             query.finding = serde_json::from_value(tab["finding"].clone()).ok();
         }
 
-        // Change it can take what this question has to replace.
-        let mut compared = self.settings.clone();
-        let mut substitutes = String::new();
-        if let Some(cluster) = self.shown() {
-            substitutes = query.describe_substitutes(&self.list_carried());
-            if !query.is_survival() {
-                compared.remove("zone_awareness");
-                compared.insert("zones".into(), "0".into());
-                compared.extend(write_facts(&cluster.facts()));
-            }
-            compared.extend(cluster.workload.clone());
-        }
+        let substitutes =
+            self.shown().map(|_| query.describe_substitutes(&self.list_carried())).unwrap_or_default();
 
         let changes = self.shown().map(TabCluster::list_changes).unwrap_or_default();
         let has_own = self.cluster.own_facts().is_some() || state["hasFilesAside"] == true;
@@ -205,7 +195,6 @@ impl PageState {
             "ask": (!query.is_survival()).then(|| query.render_open_question().0),
             "strip": strip,
             "ignored": self.ignored,
-            "comparison": start_comparison(compared),
         })
     }
 

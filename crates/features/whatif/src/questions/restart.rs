@@ -7,7 +7,7 @@ use ringside_change::event::Event;
 use ringside_change::harm::Harm;
 use ringside_change::outcome::{EventOutcome, LineOutcome, RequestLevel, Unsimulated};
 use ringside_change::release::to_cluster;
-use ringside_change::stage::Stage;
+use ringside_change::stage::{Stage, replacement_secs};
 use ringside_change::upgrade::{MAX_PODS_PER_SET, SampleCache, Upgrade};
 use ringside_change::words::{describe_until, explain_repair};
 use ringside_cluster::facts::{LineHarm, Storage};
@@ -41,10 +41,6 @@ use crate::{
 /// a fixed number of seconds.
 const PACES: &[&str] = &["ready", "10", "20", "30", "45", "60", "90"];
 const ZONE_COUNTS: &[&str] = &["0", "2", "3"];
-
-/// The number of seconds from a process's SIGTERM until its replacement starts, without a flush. In that time,
-/// the server waits for open requests and Kubernetes replaces the pod.
-const RESTART_GAP_SECS: u64 = 8;
 
 pub(crate) static RESTART: Question = Question {
     name: "restart",
@@ -266,11 +262,6 @@ fn describe_lines(harm: &Harm, shape: ClusterShape) -> String {
         _ => "No accepted line is lost. A line that arrives while a pod is stopping gets one copy fewer, so a query can miss it for a while.".into(),
     };
     if harm.pushes_fail.is_zero() { accepted } else { format!("{accepted} {REFUSED_LINES}") }
-}
-
-/// A pod's replacement can only start once the pod has flushed and exited.
-const fn replacement_secs(shape: ClusterShape) -> u64 {
-    if shape.flushes_on_shutdown { RESTART_GAP_SECS + shape.flush_secs } else { RESTART_GAP_SECS }
 }
 
 /// A rolling restart of all ingesters of a cluster.

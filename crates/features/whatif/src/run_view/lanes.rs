@@ -1,30 +1,14 @@
-//! The lanes of pushes, queries and log lines, in percentages, so that one picture fits every width.
+//! The bars in the lanes of one of the table's runs.
 
-use std::ops::Range;
-
-use maud::{Markup, html};
 use ringside_change::driver::ChangeRun;
 use ringside_change::event::Event;
 use ringside_change::judge::JudgedEvent;
 use ringside_change::outcome::{Column, LineOutcome, RequestLevel};
-use ringside_draw::text_width::text_width;
 use ringside_draw::timeline::LineLevel;
 use ringside_engine::sim::experiment::rolling_update::RequestKind;
+use ringside_simulator::view::lanes::Bar;
 
 use super::axis::Axis;
-
-/// A label's class says from which width of the lane it fits its bar.
-const LABEL_CLASSES: [(f64, &str); 3] =
-    [(245.0, "from-small"), (420.0, "from-medium"), (860.0, "from-large")];
-
-pub(super) struct Bar {
-    pub(super) positions: Range<i64>,
-    /// A class of the style sheet.
-    pub(super) tone: &'static str,
-    pub(super) word: &'static str,
-    /// Whether requests fail, or lines are lost.
-    pub(super) is_failure: bool,
-}
 
 /// They cover the whole axis.
 pub(super) fn list_bars(column: Column, judged: &JudgedEvent, axis: &Axis) -> Vec<Bar> {
@@ -80,24 +64,5 @@ fn describe_lines(level: LineLevel, judged: &JudgedEvent) -> (&'static str, &'st
         }
         LineLevel::Offline => ("works", "none lost"),
         LineLevel::Safe | LineLevel::NoneAccepted => ("works", "safe"),
-    }
-}
-
-pub(super) fn render_lane(name: &str, bars: &[Bar], axis: &Axis) -> Markup {
-    let words: Vec<_> = bars.iter().map(|bar| bar.word).collect();
-    html! {
-        span { (name) }
-        svg class="lane" role="img" aria-label=(words.join(", then ")) {
-            @for Bar { positions, tone, word, .. } in bars {
-                @let percent = axis.percent(positions.end as f64) - axis.percent(positions.start as f64);
-                @let needed_width = (text_width(word, 12.0, false) + 8.0) * 100.0 / percent;
-                svg class=(tone) x=(axis.x(positions.start)) width=(format!("{percent:.1}%")) {
-                    rect width="100%" height="100%" rx="4" {}
-                    @if let Some((_, class)) = LABEL_CLASSES.iter().find(|(width, _)| *width >= needed_width) {
-                        text class=(class) x="7" y="15" { (word) }
-                    }
-                }
-            }
-        }
     }
 }

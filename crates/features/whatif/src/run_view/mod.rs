@@ -1,25 +1,38 @@
 //! One event's run on a page: lanes with a playhead, and what holds at the playhead. `public/scripts/playhead.js` moves it.
 
-mod axis;
+pub(super) mod axis;
 pub(super) mod cards;
-mod lanes;
+pub(super) mod lanes;
 
 use std::time::Duration;
 
 use axis::Axis;
-use lanes::{Bar, list_bars, render_lane};
+use lanes::list_bars;
 use maud::{Markup, html};
+use ringside_change::driver::RecordedRun;
 use ringside_change::event::Event;
 use ringside_change::judge::{JudgedEvent, sample};
 use ringside_change::outcome::Column;
 use ringside_change::release::add_other_pods;
+use ringside_cluster::shape::ClusterShape;
 use ringside_cluster::shape::omissions::describe_omissions;
 use ringside_engine::base::text::join_sentences;
 use ringside_engine::sim::Repair;
 use ringside_simulator::share::RunLink;
+use ringside_simulator::view::lanes::{Bar, render_lane};
 
 use super::WhatIfQuery;
 use super::notes::SKIPPED_WAITS;
+
+/// The query string with which Simulate plays a run from its start.
+pub(super) fn link_to_run(recorded: &RecordedRun, shape: ClusterShape, title: &str) -> String {
+    let mut spec = recorded.run.spec.clone();
+    title.clone_into(&mut spec.title);
+    let waits = if recorded.lanes.skips.is_empty() { "" } else { SKIPPED_WAITS };
+    spec.about = join_sentences([waits, &describe_omissions(shape)]);
+    add_other_pods(shape, &mut spec.options.groups);
+    RunLink::without_instant(&RunLink::to_pods(spec).to_long_query_string().unwrap_or_default())
+}
 
 pub(super) struct RunView<'a> {
     judged: &'a JudgedEvent,
@@ -30,13 +43,7 @@ pub(super) struct RunView<'a> {
 
 impl<'a> RunView<'a> {
     pub(super) fn new(judged: &'a JudgedEvent, title: &str) -> Self {
-        let mut spec = judged.recorded.run.spec.clone();
-        title.clone_into(&mut spec.title);
-        let waits = if judged.recorded.lanes.skips.is_empty() { "" } else { SKIPPED_WAITS };
-        spec.about = join_sentences([waits, &describe_omissions(judged.shape)]);
-        add_other_pods(judged.shape, &mut spec.options.groups);
-        let link =
-            RunLink::without_instant(&RunLink::to_pods(spec).to_long_query_string().unwrap_or_default());
+        let link = link_to_run(&judged.recorded, judged.shape, title);
         Self { judged, axis: Axis::of(&judged.recorded.lanes), link }
     }
 
@@ -85,7 +92,7 @@ impl<'a> RunView<'a> {
                         }
                     }
                 }
-                @for column in Column::ALL { (render_lane(column.title(), &list_bars(column, self.judged, &self.axis), &self.axis)) }
+                @for column in Column::ALL { (render_lane(column.title(), &list_bars(column, self.judged, &self.axis), self.axis.start..self.axis.end)) }
                 (self.axis.render_ticks())
                 input type="range" min=(self.axis.start) max=(self.axis.end) value=(self.opening_position()) aria-label="Moment of the run";
             }
@@ -109,7 +116,7 @@ pub(super) fn render_now_and_after(column: Column, runs: [&JudgedEvent; 2]) -> M
     let axis = Axis::of(if after.end > now.end { after } else { now });
     html! {
         div class="tracks" {
-            @for (name, judged) in ["Now", "After"].into_iter().zip(runs) { (render_lane(name, &list_bars(column, judged, &axis), &axis)) }
+            @for (name, judged) in ["Now", "After"].into_iter().zip(runs) { (render_lane(name, &list_bars(column, judged, &axis), axis.start..axis.end)) }
             (axis.render_ticks())
         }
     }

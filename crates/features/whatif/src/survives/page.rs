@@ -2,6 +2,7 @@
 
 use maud::{Markup, PreEscaped, html};
 use ringside_change::event::Event;
+use ringside_change::experiment::incident::Incident;
 use ringside_change::judge::sample;
 use ringside_change::outcome::{Column, EventOutcome, LineOutcome};
 use ringside_change::release::to_cluster;
@@ -21,7 +22,7 @@ use super::remedy::Recommendation;
 use super::report::SurvivalReport;
 use super::table::QueryTable;
 use super::words::{explain, explain_absence};
-use crate::compare::comparison_query;
+use crate::experiment::{address_of, cluster_lines};
 use crate::notes::{describe_unflushed_time, text};
 use crate::run_view::cards::MAX_CARDS;
 use crate::run_view::render_now_and_after;
@@ -101,7 +102,7 @@ fn finish(query: &WhatIfQuery, table: QueryTable) -> Result<Value, WhatifError> 
                 } @else {
                     p { "The usual changes are a volume and an object store." }
                 }
-                a class="button" href={ "compare.html?" (comparison_query(query)) } { "See other changes" }
+                a class="button" href=(address_of(&cluster_lines(&report.table.given().cluster))) { "Try a change" }
             }
         },
     };
@@ -139,7 +140,7 @@ fn render_first_fix(best: &Recommendation) -> Option<Markup> {
     )
 }
 
-pub(crate) fn render_emblems(shape: ClusterShape) -> Markup {
+fn render_emblems(shape: ClusterShape) -> Markup {
     let sample = sample(shape);
     let cards =
         to_cluster(sample).to_spec().start().map(|run| ingester_cards(&run, None)).unwrap_or_default();
@@ -215,6 +216,11 @@ fn render_row(table: &QueryTable, row: usize) -> Markup {
         };
     };
     let explanation = explain(event, table.variants[variant].shape, outcome);
+    let experiment = format!(
+        "{}\n{}",
+        cluster_lines(&table.variants[variant].cluster),
+        Incident::from(event).write(shape)
+    );
 
     html! {
         a class="cells plays" href=[Tour::of_row(table, row).as_ref().map(Tour::address)] title=(explanation) {
@@ -230,6 +236,7 @@ fn render_row(table: &QueryTable, row: usize) -> Markup {
                 }
             }
         }
+        a class="try-row" href=(address_of(&experiment)) aria-label={ "Try a change: " (title) } { "Try a change" }
         (render_note(table, row))
     }
 }

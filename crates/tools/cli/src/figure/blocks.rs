@@ -9,11 +9,13 @@ use ringside_engine::base::go::strconv;
 use ringside_figure::block::templates::write_template;
 use ringside_figure::block::{BlockError, FigureBlock, described};
 use ringside_whatif::WhatIfQuery;
+use ringside_whatif::experiment::Study;
 use ringside_whatif::survives::report::SurvivalReport;
 
 use crate::files::{ClusterFiles, Usage};
 use crate::input::InputError;
 use crate::terminal::print_notice;
+use crate::whatif::experiment;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Colours {
@@ -72,6 +74,10 @@ pub(super) fn render_table(block: &FigureBlock) -> Result<Document, BlockError> 
         table.add_paragraph(note);
     }
     Ok(table)
+}
+
+pub(super) fn paint_experiment(block: &FigureBlock) -> Result<Picture, InputError> {
+    Ok(experiment::finish(Study::new(block).map_err(InputError::scenario)?, None)?.paint())
 }
 
 pub(super) fn render(picture: &Picture, colours: Colours, block: Option<&FigureBlock>) -> String {

@@ -95,7 +95,7 @@ impl CheckedPages {
                 Language::Figure => {
                     let (figure, mut review) = review_figure(path, found);
                     subject = match (figure.block.kind(), review.spec.take()) {
-                        (BlockKind::Story | BlockKind::Table, _) => Subject::Still,
+                        (BlockKind::Story | BlockKind::Table | BlockKind::Experiment, _) => Subject::Still,
                         (_, Some(spec)) => Subject::Run(Box::new(spec.shared)),
                         (_, None) => Subject::Unknown,
                     };

@@ -22,7 +22,7 @@ use ringside_figure::still::{default_size, paint_captioned, paint_still};
 use ringside_figure::storyboard::Storyboard;
 use ringside_simulator::share::run_link::RunLink;
 
-use self::blocks::{Colours, block_of_values, render, render_table};
+use self::blocks::{Colours, block_of_values, paint_experiment, render, render_table};
 use self::check::print_warnings;
 use self::output::OutputFile;
 use self::source::{Expected, Source, read_named_file};
@@ -211,6 +211,9 @@ impl FigureCommand {
         let in_file = |error| InputError::in_file(path, error);
         match block.kind() {
             BlockKind::Table => render_table(block).map(Drawing::Table).map_err(in_file),
+            BlockKind::Experiment => {
+                Ok(Drawing::Svg(render(&paint_experiment(block)?, self.colours(), Some(block))))
+            }
             // With a time or a view, it is one moment of the story.
             BlockKind::Story
                 if self.at.is_none()

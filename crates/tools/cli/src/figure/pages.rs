@@ -9,7 +9,7 @@ use ringside_figure::block::BlockKind;
 use ringside_figure::storyboard::Storyboard;
 use walkdir::{DirEntry, WalkDir};
 
-use super::blocks::{Colours, render, render_table};
+use super::blocks::{Colours, paint_experiment, render, render_table};
 use super::check::{CheckedPages, Harm, PageFigure};
 use super::output::{OutputFile, TABLE_MARK};
 use crate::CommandOutcome;
@@ -116,6 +116,8 @@ pub(super) fn write(pages: &[String], folder: &Path, colours: Colours) -> Result
 fn draw(PageFigure { place, block, file }: &PageFigure, colours: Colours) -> Result<String, InputError> {
     let content = if block.kind() == BlockKind::Table {
         render_table(block).map(|table| format!("{}\n{TABLE_MARK}\n", table.to_markdown()))
+    } else if block.kind() == BlockKind::Experiment {
+        Ok(render(&paint_experiment(block)?, colours, Some(block)))
     } else {
         let storyboard = Storyboard::new(block, file.as_deref()).and_then(Storyboard::finish);
         storyboard.and_then(|mut it| it.paint(None)).map(|picture| render(&picture, colours, Some(block)))

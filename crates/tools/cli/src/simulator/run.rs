@@ -83,6 +83,12 @@ impl RunCommand {
         if block.kind() == BlockKind::Table {
             return Err(InputError::in_file(&path, "its block is a table: give it to `ringside figure`"));
         }
+        if block.kind() == BlockKind::Experiment {
+            return Err(InputError::in_file(
+                &path,
+                "its block is an experiment: give it to `ringside whatif try`",
+            ));
+        }
         let file = read_named_file(&path, &block)?;
         let mut scenario = block.resolve(file.as_deref()).map_err(in_file)?.shared.scenario;
         let title = block.get("caption").unwrap_or_else(|| crate::input::display_name(&path));

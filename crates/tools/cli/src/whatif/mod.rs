@@ -1,6 +1,7 @@
 //! The `whatif` command: answers a "What if" question by calculation or from many simulation runs.
 
 mod arguments;
+pub(crate) mod experiment;
 pub(crate) mod questions;
 
 use std::path::PathBuf;
@@ -16,6 +17,7 @@ use ringside_whatif::cluster::reading::{
     ClusterReading, ReadingError, describe_sources, set_time, state_setting,
 };
 use ringside_whatif::compare::{brief_comparison_documents, comparison_document};
+use ringside_whatif::experiment::Study;
 use ringside_whatif::supplement::{AnswerTable, Supplement};
 use ringside_whatif::survives::report::SurvivalReport;
 use ringside_whatif::{AllowedValues, QUESTIONS, Samples, WhatIfAnswer, WhatIfQuery, WhatifError};
@@ -35,7 +37,7 @@ const NOT_TWO_SIDES: &str = "`whatif compare` reads all its files as one cluster
 #[derive(Args)]
 pub(crate) struct WhatifCommand {
     /// Give a folder, Helm values, manifests or Compose files to get a table of what that Loki survives. To ask another
-    /// question, put its name, link or JSON file first. Without arguments, the command lists the questions. Add --help after a question's name to see its settings
+    /// question, put its name, link or JSON file first. `try PAGE.md` runs an experiment. Without arguments, the command lists the questions. Add --help after a question's name to see its settings
     #[arg(value_name = "QUESTION|FILE|DIR")]
     inputs: Vec<String>,
     /// Change a setting of the cluster or the question; repeatable
@@ -96,6 +98,7 @@ impl WhatifCommand {
                 ));
             }
             None if self.inputs.is_empty() && self.values.is_empty() => questions::list(),
+            None if let Some(study) = experiment::read(&self.inputs) => self.try_change(study?)?,
             None => self.respond()?,
         };
         Ok((document, CommandOutcome::Healthy))
@@ -103,6 +106,21 @@ impl WhatifCommand {
 
     fn in_format(&self, document: Document) -> Document {
         if self.markdown { document.to_markdown().into() } else { document }
+    }
+
+    fn try_change(&self, study: Study) -> Result<Document, InputError> {
+        let has_other_options = self.csv || self.ring.is_some() || self.runs.is_some() || self.seed.is_some();
+        if has_other_options || !self.settings.is_empty() || !self.values.is_empty() {
+            return Err(InputError::scenario(
+                "an experiment has all its settings in its block. It only takes --json, --markdown and --threads",
+            ));
+        }
+        let study = experiment::finish(study, self.threads.map(usize::from))?;
+        Ok(if self.json {
+            format!("{}\n", study.to_json()).into()
+        } else {
+            self.in_format(study.to_document())
+        })
     }
 
     fn respond(&self) -> Result<Document, InputError> {

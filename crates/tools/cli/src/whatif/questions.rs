@@ -1,6 +1,7 @@
 //! Lists the questions, and explains one.
 
 use ringside_engine::base::document::{Document, DocumentWriter as _, Style};
+use ringside_whatif::experiment::PAGE;
 use ringside_whatif::{QUESTIONS, WhatIfQuery};
 
 use crate::settings::reference;
@@ -16,6 +17,9 @@ pub(super) fn list() -> Document {
     }
     document.add_paragraph("To see what your own Loki survives, give its folder or its files:");
     document.command(2, "ringside whatif .");
+    document
+        .add_paragraph("To run the same events with and without a change, give a page with an experiment:");
+    document.command(2, "ringside whatif try PAGE.md");
     document.add_paragraph("To see the settings of a question:");
     document.command(2, "ringside whatif lose-ingesters --help");
     document
@@ -24,6 +28,9 @@ pub(super) fn list() -> Document {
 /// The help for `ringside whatif NAME --help`. `words` are the arguments.
 pub(crate) fn explain_named(words: &[String]) -> Option<Document> {
     let question = match words {
+        [command, name, ..] if command == "whatif" && name == PAGE => {
+            return Some(super::experiment::explain());
+        }
         [command, name, ..] if command == "whatif" => WhatIfQuery::new(name).ok()?.question,
         _ => return None,
     };

@@ -59,7 +59,7 @@ impl Section {
         match self {
             Self::Learn | Self::Errors => &["learn.css", "explainer.css"],
             Self::Manual => &["learn.css", "manual.css"],
-            Self::WhatIf => &["whatif.css", "runs.css"],
+            Self::WhatIf => &["whatif.css", "lanes.css", "runs.css"],
             Self::Embed => &["editor.css"],
             Self::Tour | Self::Present => &["player.css"],
         }

@@ -8,6 +8,8 @@ mod scanner;
 #[cfg(test)]
 mod tests;
 
+use super::keys::KEYS;
+use super::{BlockError, Draft, FigureBlock};
 use commonmark::Hidden;
 use scanner::{Opening, Scanner};
 
@@ -98,6 +100,19 @@ impl Page {
     pub fn first_figure(&self) -> Option<&FoundBlock> {
         let figures = self.blocks.iter().filter(|block| block.language == Language::Figure);
         figures.min_by_key(|block| block.is_numbered_last)
+    }
+
+    pub fn first_experiment(&self) -> Option<Result<FigureBlock, BlockError>> {
+        let mut figures = self.blocks.iter().filter(|block| block.language == Language::Figure);
+        figures.find(|block| Draft::parse(&block.text).block.is_experiment()).map(FoundBlock::parse)
+    }
+}
+
+impl FoundBlock {
+    /// Its errors name the lines of the page.
+    pub(super) fn parse(&self) -> Result<FigureBlock, BlockError> {
+        let lines: Vec<_> = (self.offset + 1..).zip(self.text.lines()).collect();
+        FigureBlock::from_lines(&lines, KEYS)
     }
 }
 

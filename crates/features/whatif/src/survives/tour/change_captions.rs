@@ -144,6 +144,9 @@ const fn name_event(words: &EventWords) -> &'static str {
         Event::NodeLoss | Event::GatewayLoss => "lost machine",
         Event::FullDisk => "full disk",
         Event::Hang { .. } => "hang",
+        Event::Reclaim { .. } | Event::Scale { .. } | Event::Cut { .. } | Event::BlockedGossip { .. } => {
+            "event"
+        }
         Event::NodeOutage | Event::ZoneOutage | Event::ObjectStoreOutage | Event::RingStoreOutage { .. } => {
             "outage"
         }

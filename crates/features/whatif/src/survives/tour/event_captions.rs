@@ -78,6 +78,9 @@ impl EventWords {
             Event::Hang { .. } => format!("Make {} hang", self.one_pod()),
             Event::ObjectStoreOutage | Event::RingStoreOutage { .. } => "Take the store down".into(),
             Event::GatewayLoss => "Lose the gateway’s node".into(),
+            Event::Reclaim { .. } | Event::Scale { .. } | Event::Cut { .. } | Event::BlockedGossip { .. } => {
+                "Next".into()
+            }
         }
     }
 

@@ -5,6 +5,7 @@ mod sections;
 use ringside_doctor::logs::catalogue::{Catalogue, CatalogueEntry};
 use ringside_engine::base::markdown::{TextSpan, parse_spans};
 use ringside_whatif::cluster::examples::Example;
+use ringside_whatif::experiment::presets::PRESETS;
 use sections::{between, unescape};
 use serde_json::{Value, json};
 
@@ -47,6 +48,15 @@ pub(super) fn build_index<'f>(
 ) -> String {
     let mut items: Vec<_> = files.flat_map(page_items).collect();
     items.extend(tables.iter().flat_map(|(example, page)| row_items(example, page)));
+    for preset in &PRESETS {
+        let address = format!("../whatif/try.html?preset={}", preset.name);
+        let text =
+            format!("{} See the same with and without a change of {}.", preset.story, preset.setting());
+        items.push(item(
+            "What if",
+            [preset.question, &address, &format!("{}: {}", questions::TRY_TITLE, preset.setting()), &text],
+        ));
+    }
     for question in gallery.questions() {
         let address = format!("../#/simulate?scenario={}", question.preview.scenario);
         let text = format!("{} {}", question.answer, question.description);
@@ -105,6 +115,17 @@ fn page_items(OutputFile { path, content }: &OutputFile) -> Vec<Value> {
     let (kind, headings): (_, &[_]) = match (folder, file) {
         // What these lists lead to has its own items.
         ("learn", "index.html" | MESSAGES_FILE | GALLERY_FILE) => return Vec::new(),
+        ("whatif", "try.html") => {
+            return vec![item(
+                "Page",
+                [
+                    questions::TRY_TITLE,
+                    "../whatif/try.html",
+                    "",
+                    "Run the same events on your cluster with and without a change.",
+                ],
+            )];
+        }
         ("learn", GLOSSARY_FILE) => ("Glossary", &["h1", "h2", "dt"]),
         ("learn", "about.html") => ("About", &["h1", "h2"]),
         ("learn", _) => ("Learn", &["h1", "h2", "h3", "h4"]),

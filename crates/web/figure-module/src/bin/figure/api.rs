@@ -35,6 +35,7 @@ pub fn read_block(kind: &str, text: &str) -> Result<String, JsError> {
         BlockKind::Described => Some("cluster"),
         BlockKind::Story => Some("story"),
         BlockKind::Table => Some("table"),
+        BlockKind::Experiment => Some("experiment"),
     };
     attributes.extend(kind.map(|kind| ("data-kind".to_owned(), kind.to_owned())));
     Ok(json!(attributes).to_string())

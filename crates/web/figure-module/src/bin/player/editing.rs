@@ -30,6 +30,7 @@ pub fn check_block(text: &str) -> String {
         "errors": errors.map(to_json).collect::<Value>(),
         "warnings": warnings.map(to_json).collect::<Value>(),
         "isTable": block.kind() == BlockKind::Table,
+        "isExperiment": block.kind() == BlockKind::Experiment,
         "stepLines": block.steps().iter().map(|step| step.line).collect::<Value>(),
         "title": block.get("caption"),
         "id": block.get("id"),

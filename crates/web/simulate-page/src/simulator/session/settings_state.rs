@@ -12,6 +12,8 @@ use ringside_simulator::setup::settings;
 use ringside_simulator::setup::settings::{
     ChangeEffect, Setting, SettingEdit, SettingSection, SettingValues, SettingsDraft,
 };
+use ringside_simulator::share::RunLink;
+use ringside_simulator::share::experiment::link_to_experiment;
 
 use super::SimulatorSession;
 
@@ -134,6 +136,17 @@ impl SettingsPanelContext {
             }
             Ok(())
         })
+    }
+
+    /// The address at which "Try a change" compares the draft's changes, if that page can express them.
+    pub(crate) fn link_to_experiment(self) -> Option<String> {
+        let spec = self.session.with(|state| state.simulator.current().scenario())?;
+        let edited = self.draft.with_untracked(|draft| draft.apply(&spec)).ok()?;
+        link_to_experiment(
+            &RunLink::new(spec),
+            &edited,
+            CarriedCluster::load().map(|carried| carried.0.facts()),
+        )
     }
 
     /// Runs the draft's changes beside the current run. Returns whether that worked.

@@ -98,7 +98,9 @@ fn PendingChanges() -> impl IntoView {
         Memo::new(move |_| panel.with(|cluster| panel.draft.with(|draft| draft.describe(&cluster.running))));
     let draft_error = move || panel.with(|cluster| cluster.draft_error.clone());
     let compare = move |_| {
-        if panel.compare() {
+        if let Some(address) = panel.link_to_experiment() {
+            browser::go_to(&format!("{}{address}", browser::site_url()));
+        } else if panel.compare() {
             // Two rings need the room.
             panel.session.side_tab.set(None);
             panel.session.announcement.set("The cluster runs with and without the change.".into());
@@ -123,7 +125,7 @@ fn PendingChanges() -> impl IntoView {
                 <p class="error">{draft_error}</p>
                 <div class="row">
                     <button type="button" class="primary" data-testid="compare-change"
-                        title="Two rings side by side, on one clock"
+                        title="The same actions on both clusters, side by side"
                         on:click=compare>"Compare with and without"</button>
                     <button type="button" data-testid="restart" on:click=restart>"Restart with it"</button>
                     <button type="button" class="quiet" data-testid="drop-changes"

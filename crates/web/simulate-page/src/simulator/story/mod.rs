@@ -46,6 +46,7 @@ pub(super) fn Story() -> impl IntoView {
     });
     let shows_ring = move || session.stage_tab.get() == StageTab::Ring;
     let question = session.memo(|state| state.question());
+    let difference = session.memo(|state| state.simulator.render_difference());
     let finished =
         session.memo(|state| if state.simulator.current().is_over() { state.featured } else { None });
     view! {
@@ -53,6 +54,7 @@ pub(super) fn Story() -> impl IntoView {
             <Verdicts />
             <ErrorNotice />
             <MismatchWarning />
+            {move || difference.get().map(|html| view! { <div class="lab-difference" data-testid="difference" inner_html=html /> })}
             <div class="lab-told">
                 {move || match question.get() {
                     Some(run) => view! { <Question run /> }.into_any(),

@@ -11,6 +11,7 @@ use ringside_engine::sim::{Scenario, Target};
 use ringside_simulator::setup::examples::{EXAMPLES, Example};
 use ringside_simulator::setup::own_cluster::an_hour_of_lines;
 use ringside_simulator::setup::tab_cluster::ClusterSource;
+use ringside_simulator::setup::tab_cluster::facts_of_run;
 
 use crate::simulator::session::SimulatorSession;
 use crate::simulator::share::open_carried;
@@ -37,7 +38,7 @@ fn editor_address(spec: &Scenario) -> String {
         return EDITOR.into();
     }
     let has = |target| scenario.options.groups.iter().any(|group| group.target == target);
-    let mut facts = CarriedCluster::facts_of(spec, None);
+    let mut facts = facts_of_run(spec, None);
     facts.mode.update(if has(Target::All) {
         Mode::SingleBinary
     } else if has(Target::Write) {
