@@ -38,7 +38,7 @@ pub(crate) const ROUTES: [(&str, &str); 32] = [
     ("#/drill", "drill"),
     ("whatif/index.html", "whatif"),
     ("whatif/try.html", "whatif-try"),
-    ("whatif/compare.html?after_ingesters=4", "whatif-compare"),
+    ("whatif/compare.html#load", "whatif-compare"),
     ("whatif/plan.html", "whatif-plan"),
     ("whatif/lose-ingesters.html", "whatif-losses"),
     ("whatif/restart.html", "whatif-restart"),

@@ -13,6 +13,7 @@ pub mod compare;
 mod counting;
 mod example_runs;
 pub mod experiment;
+mod experiment_link;
 mod failure_sample;
 mod files;
 mod load;

@@ -1,9 +1,8 @@
 //! The pages of What if, and the menu above them.
 
 use maud::{Markup, html};
+use ringside_whatif::experiment;
 use ringside_whatif::experiment::presets::Preset;
-
-use crate::experiment;
 
 pub(crate) const FRONT_TITLE: &str = "What your cluster survives";
 pub(crate) const TRY_TITLE: &str = "Try a change";

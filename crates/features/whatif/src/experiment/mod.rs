@@ -24,20 +24,18 @@ use ringside_change::experiment::plot::Plot;
 use ringside_change::experiment::rule::{Difference, FEW_SEEDS, MANY_SEEDS, do_all_agree, find_differences};
 use ringside_change::experiment::run::RunSummary;
 use ringside_cluster::facts::ClusterFacts;
-use ringside_engine::base::query;
 use ringside_engine::base::text::capitalize;
 use ringside_engine::sim::SimulationError;
-use ringside_figure::block::described::write_lines;
 use ringside_figure::block::experiment::Experiment;
 use ringside_figure::block::{BlockError, FigureBlock};
 use serde::{Deserialize, Serialize};
 use xxhash_rust::xxh64::xxh64;
 
 use crate::WhatIfQuery;
+pub use crate::experiment_link::{PAGE, block_in_link};
+use crate::experiment_link::{address_of, cluster_lines};
 use crate::run_view::link_to_run;
 use crate::survives::table::QueryTable;
-
-pub const PAGE: &str = "try";
 
 pub struct Study {
     experiment: Experiment,
@@ -77,23 +75,6 @@ pub struct Run {
 pub enum Depth {
     Headline,
     Cost,
-}
-
-/// The address of an experiment, relative to the pages of What if.
-pub fn address_of(block: &str) -> String {
-    format!("{PAGE}.html#{}", query::encode([("block", block)]))
-}
-
-/// The block in a link to the page.
-pub fn block_in_link(link: &str) -> Option<String> {
-    let (_, rest) = link.split_once(&format!("{PAGE}.html"))?;
-    let mut parameters = rest.split(['?', '#']).flat_map(query::decode);
-    parameters.find(|(name, _)| *name == "block")?.1
-}
-
-/// A block has no names from the reader's files, so that it can be shared.
-pub(crate) fn cluster_lines(facts: &ClusterFacts) -> String {
-    write_lines(&String::from(facts.clone()), None).unwrap_or_default()
 }
 
 fn to_query(facts: &ClusterFacts) -> Option<WhatIfQuery> {

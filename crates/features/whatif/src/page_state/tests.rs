@@ -109,7 +109,8 @@ fn assert_shows_files(tab: &Tab) {
 }
 
 fn link_to_table_after_second_gateway(tab: &mut Tab) -> String {
-    let steps = format!("{}&after_gateway=2", tab.get("comparison"));
+    let table = WhatIfQuery::from_link(&format!("survives.html?{}", tab.get("settings"))).unwrap();
+    let steps = format!("{}&after_gateway=2", comparison_query(&table));
     let answer = tab.open("compare", &steps).ask(json!({}));
     assert_shows_files(tab);
 
@@ -193,8 +194,7 @@ fn what_a_question_assumes_in_place_of_the_files_stays_on_its_page() {
             QUESTIONS.into_iter().filter(|it| it.knobs.iter().any(|knob| knob.name == "ingesters"))
         {
             assert_shows_files(tab.open(question.name, "").reload());
-            let link = tab.get("comparison").to_owned();
-            assert_shows_files(tab.open("compare", &link));
+            assert_shows_files(tab.open("survives", ""));
         }
     }
 }

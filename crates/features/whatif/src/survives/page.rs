@@ -22,7 +22,7 @@ use super::remedy::Recommendation;
 use super::report::SurvivalReport;
 use super::table::QueryTable;
 use super::words::{explain, explain_absence};
-use crate::experiment::{address_of, cluster_lines};
+use crate::experiment_link::{address_of, cluster_lines};
 use crate::notes::{describe_unflushed_time, text};
 use crate::run_view::cards::MAX_CARDS;
 use crate::run_view::render_now_and_after;

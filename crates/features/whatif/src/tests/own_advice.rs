@@ -26,7 +26,7 @@ fn list_clusters() -> Vec<TestCluster> {
         in_bucket.on_empty_dirs(),
         three_pods.on_empty_dirs(),
         three_pods.with("loki.commonConfig.replication_factor", 1),
-        three_pods.with("write.maxUnavailable", 2),
+        three_pods.with("write.maxUnavailable", 2).with("read.replicas", 1),
         zones.with("ingester.zoneAwareReplication.enabled", false).on_empty_dirs(),
         zones.on_empty_dirs(),
         zones
