@@ -147,11 +147,12 @@ fn plan_of(name: &str, extra: (&str, &str)) -> Plan {
 }
 
 #[test]
-fn a_single_distributor_or_querier_is_named_and_a_second_one_avoids_the_outage() {
+fn a_lone_distributor_and_frontend_are_named_and_a_second_one_avoids_the_outage() {
     let name = "3 without zones, new image for all pods";
     let single = plan_of(name, ("", ""));
     assert!(single.headline.ends_with("stops all pushes and queries for 6 seconds."), "{}", single.headline);
-    assert!(single.reason.contains("distributor") && single.reason.contains("querier"), "{}", single.reason);
+    // The frontend tries again for longer than the lone querier is away.
+    assert!(single.reason.starts_with("distributor and queryFrontend have only 1 pod"), "{}", single.reason);
     let doubled = plan_of(name, ("{replicas: 1}", "{replicas: 2}"));
     assert_eq!(doubled.verdict, PlanVerdict::Safe);
     assert!(doubled.reason.contains("clients have to retry"), "{}", doubled.reason);
