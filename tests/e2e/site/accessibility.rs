@@ -23,7 +23,7 @@ fn axe_finds_no_violation_on_any_page_in_light_and_dark() {
             page.set_screen(screen);
             open_route(&page, route);
             page.wait_until("there is a page", |page| {
-                page.eval("return document.querySelector('main h1') !== null", &[]) == true
+                page.eval("return [...document.querySelectorAll('main h1')].some(it => it.checkVisibility({ visibilityProperty: true }))", &[]) == true
             });
             assert_no_violation(&page, &format!("{route} {screen:?}"));
         }
