@@ -272,7 +272,7 @@ fn examples_markdown(root: &Path) -> Result<String, SiteError> {
         "# Examples\n\nConfigurations to copy, for a cluster, proxies, hosting and CI.\n".to_owned();
     for file in published_files(root, "examples")? {
         let name = file.strip_prefix(root.join("examples")).unwrap_or(&file).display();
-        markdown.push_str(&format!("\n## {name}\n\n```text\n{}```\n", pack::read(&file)?));
+        markdown.push_str(&format!("\n## {name}\n\n````text\n{}````\n", pack::read(&file)?));
     }
     Ok(markdown)
 }
