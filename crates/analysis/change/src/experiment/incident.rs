@@ -115,7 +115,7 @@ impl Incident {
         }
     }
 
-    /// Those of its kind, each with its value if it is set. `After` isn't among them.
+    /// The parameters that this kind of event takes, except `After`, each with its value if that is set.
     pub fn parameters(self) -> Vec<(Parameter, Option<u64>)> {
         match self.event {
             Event::Upgrade => vec![(Parameter::Every, self.timer_secs)],

@@ -28,7 +28,7 @@ pub struct Stretch {
     pub word: &'static str,
 }
 
-/// One of two runs that are compared.
+/// A run whose lanes are drawn beside another run's.
 #[derive(Clone, Copy)]
 pub struct ComparedRun<'a> {
     pub summary: &'a RunSummary,

@@ -143,7 +143,7 @@ impl Study {
         }
     }
 
-    /// One for each run. Those that are worse than every run of the other cluster stand out.
+    /// Draws a dot for each run, and marks the runs that are worse than every run of the other cluster.
     fn render_dots(&self) -> Markup {
         const BIN_COUNT: u64 = 80;
 

@@ -25,7 +25,7 @@ fn severity(state: State, column: Column) -> u8 {
 }
 
 impl Study {
-    /// That of seed 1, unless the headline counts runs.
+    /// The run with seed 1, or the worst run if the headline counts runs.
     pub(super) fn shown_run(&self, side: Side) -> Option<&Run> {
         let mut runs = self.runs_of(0, side).into_iter().take(self.seed_count(0));
         if !self.counts_runs() {
