@@ -141,8 +141,8 @@ impl Workloads {
         self.roll_out(rolling);
         match stage.until {
             StageEnd::Ready => self.wait_until_ready(),
-            // Requests and deletions return when they are done.
-            StageEnd::Stopped => {}
+            // Requests, deletions and rollouts return when they are done.
+            StageEnd::Stopped | StageEnd::RolledOut => {}
             StageEnd::Elapsed(time) | StageEnd::Waited(time) => thread::sleep(time),
         }
     }
