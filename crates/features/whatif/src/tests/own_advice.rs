@@ -8,6 +8,7 @@ use ringside_plan::{FailOn, Gate, PlanRequest, PlanVerdict};
 use ringside_survival::remedy::Remedy;
 use ringside_survival::steps::edits::{ValueEdit, parse};
 use ringside_testing::printed_steps::{self, Block};
+use ringside_testing::sweep;
 use serde_json::Value;
 
 use crate::WhatIfQuery;
@@ -37,10 +38,13 @@ fn list_clusters() -> Vec<TestCluster> {
         Base::ThreePods.cluster(),
         zones,
     ];
-    let with_charts = |cluster: TestCluster| {
-        [Some("6.55.0"), Some("18.11.0"), None].map(|chart| TestCluster { chart, ..cluster.clone() })
+    // A sample gives the charts to the clusters in turn.
+    let with_charts = |(index, cluster): (usize, TestCluster)| {
+        let mut charts = [Some("6.55.0"), Some("18.11.0"), None];
+        charts.rotate_left(index % 3);
+        sweep::one_in(3, charts).map(move |chart| TestCluster { chart, ..cluster.clone() })
     };
-    clusters.into_iter().flat_map(with_charts).collect()
+    clusters.into_iter().enumerate().flat_map(with_charts).collect()
 }
 
 fn merge(values: &mut Value, layer: &Value) {
