@@ -21,18 +21,25 @@ pub struct Bar {
     pub is_failure: bool,
 }
 
+/// How a lane shows a state.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub struct Look {
+    pub tone: Tone,
+    pub word: &'static str,
+    /// Whether a failure only affects some requests or lines.
+    is_partial: bool,
+}
+
 /// A part of a lane in which nothing changes.
 pub struct Stretch {
     pub seconds: Range<u64>,
-    pub tone: Tone,
-    pub word: &'static str,
+    pub look: Look,
 }
 
 /// A run whose lanes are drawn beside another run's.
 #[derive(Clone, Copy)]
 pub struct ComparedRun<'a> {
     pub summary: &'a RunSummary,
-    /// A cluster that never has a spare would be amber all the time.
     pub has_spare: bool,
 }
 
@@ -45,30 +52,50 @@ pub const fn class_of(tone: Tone) -> &'static str {
     }
 }
 
-impl ComparedRun<'_> {
-    pub const fn look_at(self, state: State, column: Column) -> (Tone, &'static str) {
-        let level = match column {
-            Column::Pushes => state.pushes,
-            Column::Queries => state.queries,
-            Column::Lines => {
-                return match state.lines {
-                    LineOutcome::Safe => (Tone::Works, "safe"),
-                    LineOutcome::Hidden | LineOutcome::NewHidden => (Tone::Warns, "hidden"),
-                    LineOutcome::Unknown => (Tone::Warns, "unknown"),
-                    LineOutcome::Dropped => (Tone::Fails, "some dropped"),
-                    LineOutcome::SomeLost => (Tone::Fails, "some lost"),
-                    LineOutcome::UnflushedLost | LineOutcome::AllLost => (Tone::Fails, "lost"),
-                };
-            }
-        };
+impl Look {
+    const fn new(tone: Tone, word: &'static str) -> Self {
+        Self { tone, word, is_partial: false }
+    }
+
+    const fn partial_failure(word: &'static str) -> Self {
+        Self { tone: Tone::Fails, word, is_partial: true }
+    }
+
+    /// A cluster that never has a spare would be amber all the time, so it only shows “no spare” with `has_spare`.
+    pub const fn of_requests(level: RequestLevel, has_spare: bool) -> Self {
         match level {
-            RequestLevel::NoSpare if self.has_spare => (Tone::NoSpare, "no spare"),
-            RequestLevel::Work | RequestLevel::NoSpare => (Tone::Works, "work"),
-            RequestLevel::Retried => (Tone::Warns, "retry"),
-            RequestLevel::Incomplete => (Tone::Warns, "lack flushed logs"),
-            RequestLevel::Unknown => (Tone::Warns, "may fail"),
-            RequestLevel::SomeFail => (Tone::Fails, "some fail"),
-            RequestLevel::Fail => (Tone::Fails, "fail"),
+            RequestLevel::NoSpare if has_spare => Self::new(Tone::NoSpare, "no spare"),
+            RequestLevel::Work | RequestLevel::NoSpare => Self::new(Tone::Works, "work"),
+            RequestLevel::Retried => Self::new(Tone::Warns, "retried"),
+            RequestLevel::Incomplete => Self::new(Tone::Warns, "lack flushed logs"),
+            RequestLevel::Unknown => Self::new(Tone::Warns, "may fail"),
+            RequestLevel::SomeFail => Self::partial_failure("some fail"),
+            RequestLevel::Fail => Self::new(Tone::Fails, "fail"),
+        }
+    }
+
+    const fn of_lines(lines: LineOutcome) -> Self {
+        match lines {
+            LineOutcome::Safe => Self::new(Tone::Works, "safe"),
+            LineOutcome::Hidden | LineOutcome::NewHidden => Self::new(Tone::Warns, "hidden"),
+            LineOutcome::Unknown => Self::new(Tone::Warns, "unknown"),
+            LineOutcome::Dropped => Self::partial_failure("some dropped"),
+            LineOutcome::SomeLost => Self::partial_failure("some lost"),
+            LineOutcome::UnflushedLost | LineOutcome::AllLost => Self::new(Tone::Fails, "lost"),
+        }
+    }
+
+    pub const fn class(self) -> &'static str {
+        if self.is_partial { "fails partly" } else { class_of(self.tone) }
+    }
+}
+
+impl ComparedRun<'_> {
+    pub const fn look_at(self, state: State, column: Column) -> Look {
+        match column {
+            Column::Pushes => Look::of_requests(state.pushes, self.has_spare),
+            Column::Queries => Look::of_requests(state.queries, self.has_spare),
+            Column::Lines => Look::of_lines(state.lines),
         }
     }
 
@@ -76,23 +103,23 @@ impl ComparedRun<'_> {
     pub fn list_stretches(self, column: Column, end: u64) -> Vec<Stretch> {
         let mut stretches: Vec<Stretch> = Vec::new();
         for state in self.summary.states.iter().filter(|state| state.second < end) {
-            let (tone, word) = self.look_at(*state, column);
+            let look = self.look_at(*state, column);
             match stretches.last_mut() {
-                Some(last) if last.word == word => continue,
+                Some(last) if last.look == look => continue,
                 Some(last) => last.seconds.end = state.second,
                 None => {}
             }
-            stretches.push(Stretch { seconds: state.second..end, tone, word });
+            stretches.push(Stretch { seconds: state.second..end, look });
         }
         stretches
     }
 
     pub fn render_lanes(self, title: &str, end: u64) -> Markup {
-        let to_bar = |Stretch { seconds, tone, word }| Bar {
+        let to_bar = |Stretch { seconds, look }| Bar {
             positions: seconds.start as i64..seconds.end as i64,
-            tone: if word.starts_with("some") { "fails partly" } else { class_of(tone) },
-            word,
-            is_failure: tone == Tone::Fails,
+            tone: look.class(),
+            word: look.word,
+            is_failure: look.tone == Tone::Fails,
         };
         html! {
             strong { (title) }

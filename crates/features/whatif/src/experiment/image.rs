@@ -26,8 +26,9 @@ impl Study {
                 verdicts: self.list_verdicts(side, run, run.at(second)),
             });
             for column in Column::ALL {
-                let to_bar =
-                    |Stretch { seconds, tone, word }| (part(seconds.start)..part(seconds.end), tone, word);
+                let to_bar = |Stretch { seconds, look }| {
+                    (part(seconds.start)..part(seconds.end), look.tone, look.word)
+                };
                 let bars = self
                     .to_compared(side, run)
                     .list_stretches(column, self.axis_end())

@@ -1,6 +1,8 @@
 //! What the pictures of an experiment show, on the page and in the image.
 
+use ringside_change::condition::Proviso;
 use ringside_change::experiment::Side;
+use ringside_change::experiment::incident::Incident;
 use ringside_change::experiment::ring_watch::{PodLabel, PodLook, RingMoment};
 use ringside_change::experiment::run::{RunSummary, State};
 use ringside_change::experiment::words::describe_share;
@@ -8,7 +10,7 @@ use ringside_change::outcome::{Column, LineOutcome, RequestLevel};
 use ringside_draw::ring::{MAX_DISCS, SchematicPod};
 use ringside_draw::sheet::{Tone, Verdict};
 use ringside_draw::snapshot::ProcessState;
-use ringside_simulator::view::lanes::ComparedRun;
+use ringside_simulator::view::lanes::{ComparedRun, Look};
 
 use super::{Run, Study};
 
@@ -86,11 +88,16 @@ impl Study {
     }
 
     pub(super) fn list_verdicts(&self, side: Side, run: &RunSummary, state: State) -> Vec<Verdict> {
+        let shape = self.experiment.shapes[side as usize];
+        let cuts_requests = |incident: &Incident| {
+            Proviso::of_cluster(incident.event, run.outcome, shape) == Some(Proviso::Retry)
+        };
+        let needs_retries = run.outcome.pushes.level >= RequestLevel::Retried
+            || run.outcome.queries.level == RequestLevel::Retried
+            || self.experiment.incidents.iter().any(cuts_requests);
         let to_verdict = |column: Column| {
-            let (tone, word) = self.to_compared(side, run).look_at(state, column);
+            let Look { tone, word, .. } = self.to_compared(side, run).look_at(state, column);
             let (title, noun) = (column.title(), column.title().to_lowercase());
-            let needs_retries = run.outcome.pushes.level >= RequestLevel::Retried
-                || run.outcome.queries.level == RequestLevel::Retried;
             let (text, note) = match (column, state.lines, tone) {
                 (Column::Lines, LineOutcome::Safe, _) => {
                     ("Log lines are safe".to_owned(), if needs_retries { "if clients retry" } else { "" })

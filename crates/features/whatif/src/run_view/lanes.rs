@@ -3,10 +3,10 @@
 use ringside_change::driver::ChangeRun;
 use ringside_change::event::Event;
 use ringside_change::judge::JudgedEvent;
-use ringside_change::outcome::{Column, LineOutcome, RequestLevel};
+use ringside_change::outcome::{Column, LineOutcome};
 use ringside_draw::timeline::LineLevel;
 use ringside_engine::sim::experiment::rolling_update::RequestKind;
-use ringside_simulator::view::lanes::Bar;
+use ringside_simulator::view::lanes::{Bar, Look};
 
 use super::axis::Axis;
 
@@ -34,18 +34,8 @@ pub(super) fn list_bars(column: Column, judged: &JudgedEvent, axis: &Axis) -> Ve
     let ChangeRun { course, stretch, .. } = &judged.recorded.run;
     for (time, moment) in course.spans(stretch.clone()) {
         let level = moment.level(kind);
-        let look = match level {
-            RequestLevel::Work => ("works", "work"),
-            RequestLevel::Incomplete => ("warns", "lack flushed logs"),
-            RequestLevel::Unknown => ("warns", "may fail"),
-            // A cluster that never has a spare would be amber all the time.
-            RequestLevel::NoSpare if judged.shape.spare() == Some(0) => ("works", "work"),
-            RequestLevel::NoSpare => ("works thin", "no spare"),
-            RequestLevel::Retried => ("warns", "retried"),
-            RequestLevel::SomeFail => ("fails partly", "some fail"),
-            RequestLevel::Fail => ("fails", "fail"),
-        };
-        add(time.start.since(*stretch.start()).as_secs(), look, level.has_failures());
+        let look = Look::of_requests(level, judged.shape.spare() != Some(0));
+        add(time.start.since(*stretch.start()).as_secs(), (look.class(), look.word), level.has_failures());
     }
     bars
 }
