@@ -2,6 +2,7 @@
 //!
 //! A block's lines become the attributes of an element, and those become a `FigureSpec`.
 
+mod action_lines;
 pub mod caption;
 mod cluster;
 pub mod described;

@@ -2,19 +2,19 @@
 
 use std::time::Duration;
 
+use ringside_change::experiment::incident::write_time;
 use ringside_change::run_facts::describe_run;
 use ringside_cluster::shape::ClusterShape;
 use ringside_engine::base::time::Instant;
 use ringside_engine::sim::experiment::catalog;
-use ringside_engine::sim::{
-    Command, GoDuration, ObjectStoreFault, Options, Scenario, TimedCommand, gateway_name,
-};
-use ringside_simulator::actions::menu::SLOW_DELAY;
+use ringside_engine::sim::{Command, Scenario, TimedCommand};
 use ringside_simulator::setup::examples::EXAMPLES;
 use ringside_simulator::setup::own_cluster::an_hour_of_lines;
+use ringside_simulator::share::experiment::have_same_cluster;
 use ringside_simulator::share::{LinkError, RunLink};
 
 use super::FigureBlock;
+use super::action_lines::{ActionWriter, Wording, does_the_same};
 use super::described::{write_lines, write_reset};
 use super::retold::{Deed, ToldStep, divide_into_steps};
 use super::rows::write_wait;
@@ -60,8 +60,9 @@ pub fn write_experiment(
     let own: Vec<_> = TimedCommand::in_order(&steps).filter(|step| **step != an_hour_of_lines()).collect();
 
     let mut text = write_lines(before, None)? + if own.is_empty() { "\nevent: crash\n" } else { "\n" };
+    let mut writer = ActionWriter::new(Wording::Usual);
     for (step, next) in own.iter().zip(own.iter().skip(1).chain(own.last())) {
-        text.extend(write_action(&step.command).map(|action| format!("do: {action}\n")));
+        text.extend(writer.write(&step.command).map(|action| format!("do: {action}\n")));
         text += &write_wait(to_secs(next.instant()) - to_secs(step.instant()));
     }
     Ok(text + &format!("compare: {}\n", write_reset(before, after)?))
@@ -119,17 +120,13 @@ fn to_secs(at: Instant) -> u64 {
 /// `None` unless `text` gives the run's cluster, the user has acted, and a story can express all of that.
 fn write_story(link: &RunLink, mut text: String) -> Option<String> {
     let (start, spec) = (resolve(&text)?.scenario, &link.scenario);
-    // A story has clients of its own, and always begins with a running cluster.
-    let Options { workload, settled, .. } = start.options.clone();
-    let is_same_cluster = start.options == Options { workload, settled, ..spec.options.clone() }
-        && start.settings == spec.settings;
+    if !have_same_cluster(&start, spec) {
+        return None;
+    }
     let has_past = spec.steps.contains(&an_hour_of_lines());
     let in_order = TimedCommand::in_order(&spec.steps);
     let own: Vec<_> =
         in_order.filter(|step| !start.steps.contains(step) && **step != an_hour_of_lines()).collect();
-    if !is_same_cluster {
-        return None;
-    }
     let last_secs = to_secs(own.last()?.instant());
     // The user may have gone back to before the last action.
     let end = if to_secs(link.at) < last_secs { last_secs + 60 } else { to_secs(link.at) };
@@ -146,18 +143,22 @@ fn write_story(link: &RunLink, mut text: String) -> Option<String> {
 
     let mut expected = start.steps;
     expected.extend(has_past.then(an_hour_of_lines));
-    let actions = || expected.iter().chain(own.iter().copied()).map(|step| &step.command);
+    let actions: Vec<_> = expected.iter().chain(own.iter().copied()).map(|step| &step.command).collect();
     let has_same_actions = |story: &String| {
-        resolve(story)
-            .is_some_and(|written| written.scenario.steps.iter().map(|step| &step.command).eq(actions()))
+        let Some(written) = resolve(story).map(|link| link.scenario.steps) else { return false };
+        written.len() == actions.len()
+            && written.iter().zip(&actions).all(|(step, done)| does_the_same(&step.command, done))
     };
     let steps = divide_into_steps(&deeds, spec);
-    let stories = [true, false].map(|is_brief| Some(text.clone() + &write_steps(&steps, end, is_brief)?));
-    stories.into_iter().flatten().find(has_same_actions)
+    [Wording::Brief, Wording::Usual, Wording::Exact]
+        .into_iter()
+        .filter_map(|wording| Some(text.clone() + &write_steps(&steps, end, wording)?))
+        .find(has_same_actions)
 }
 
-/// A brief action leaves out the name of the ingesters' group, which only works if they are all meant.
-fn write_steps(steps: &[ToldStep<'_>], end: u64, is_brief: bool) -> Option<String> {
+fn write_steps(steps: &[ToldStep<'_>], end: u64, wording: Wording) -> Option<String> {
+    let is_brief = wording == Wording::Brief;
+    let mut writer = ActionWriter::new(wording);
     let mut times = steps.iter().flat_map(|step| &step.deeds).map(|(at, _)| *at).skip(1).chain([end]);
     let mut text = String::new();
     for ToldStep { caption, deeds } in steps {
@@ -170,7 +171,7 @@ fn write_steps(steps: &[ToldStep<'_>], end: u64, is_brief: bool) -> Option<Strin
                 Command::Scale { count, .. } if is_brief && is_only_scale(deeds) => {
                     format!("do: scale to {count}\n")
                 }
-                _ => format!("do: {}\n", write_action(action)?),
+                _ => format!("do: {}\n", writer.write(action)?),
             };
             // One rollout of a cluster with zones is a command for each of them.
             if !(is_brief && text.ends_with(&line)) {
@@ -216,50 +217,14 @@ fn write_run(link: &RunLink, mut text: String) -> Option<String> {
             *text += &format!("wait: {}\n", write_time(secs));
         }
     };
+    let mut writer = ActionWriter::new(Wording::Exact);
     for step in &own {
         wait_until(step.instant(), &mut text);
-        text += &format!("do: {}\n", write_action(&step.command)?);
+        text += &format!("do: {}\n", writer.write(&step.command)?);
     }
     wait_until(link.at, &mut text);
 
     let written = resolve(&text)?.scenario;
     let actions = written.steps[start.scenario.steps.len()..].iter().map(|step| &step.command);
     actions.eq(own.iter().map(|step| &step.command)).then_some(text)
-}
-
-fn write_time(secs: u64) -> String {
-    GoDuration::secs(secs).to_string().replace("m0s", "m")
-}
-
-fn write_action(action: &Command) -> Option<String> {
-    let (verb, target) = match action {
-        Command::Kill { pod, dark } => (if *dark { "lose" } else { "kill" }, &**pod),
-        Command::Terminate { pod } => ("stop", &**pod),
-        Command::Start { pod, rename: None, address: None } => ("start", &**pod),
-        Command::Pause { pod } => ("pause", &**pod),
-        Command::Resume { pod } => ("resume", &**pod),
-        Command::Disk { pod, full: true } => ("fill the disk of", &**pod),
-        Command::Disk { pod, full: false } => ("free the disk of", &**pod),
-        Command::Rollout { group } => ("roll out", &**group),
-        Command::Scale { group, count } => {
-            return Some(format!("scale {group} to {count}"));
-        }
-        Command::Heal {} => return Some("heal".to_owned()),
-        Command::Store { down } => (if *down { "stop" } else { "start" }, "the store"),
-        Command::Dns { down } => (if *down { "stop" } else { "start" }, "DNS"),
-        Command::BlockPort { pod, blocked: true } => ("block the port of", &**pod),
-        Command::BlockPort { pod, blocked: false } => ("unblock the port of", &**pod),
-        Command::Gateway { index, lost } => {
-            return Some(format!("{} {}", if *lost { "lose" } else { "recover" }, gateway_name(*index)));
-        }
-        Command::Recover { pod } => ("recover", &**pod),
-        Command::LoseDisk { pod } => ("lose the disk of", &**pod),
-        Command::Slow { pod, delay: SLOW_DELAY } => ("slow down", &**pod),
-        Command::Slow { pod, delay: GoDuration::ZERO } => ("speed up", &**pod),
-        Command::ObjectStore { fails: ObjectStoreFault::Everything } => ("stop", "the object store"),
-        Command::ObjectStore { fails: ObjectStoreFault::Writes } => ("fail", "the flushes"),
-        Command::ObjectStore { fails: ObjectStoreFault::Nothing } => ("start", "the object store"),
-        _ => return serde_json::to_string(action).ok(),
-    };
-    Some(format!("{verb} {}", target.replace("zone:", "zone ").replace("group:", "group ")))
 }

@@ -8,6 +8,7 @@ use ringside_cluster::shape::ClusterShape;
 use ringside_engine::base::time::Instant;
 use ringside_engine::sim::{Command, GoDuration, Scenario, TimedCommand};
 use ringside_simulator::actions::ingesters;
+use ringside_simulator::actions::partition::partition_command;
 use ringside_simulator::actions::parts::PartAction;
 use ringside_simulator::setup::examples::EXAMPLES;
 use ringside_simulator::setup::own_cluster::{an_hour_of_lines, default_run};
@@ -122,4 +123,38 @@ fn a_colleague_gets_a_story_from_the_link_to_a_cluster_that_is_not_theirs() {
         let story = share(spec, vec![(10, kill(&victim))]);
         assert!(story.starts_with("mode: ") && story.contains(&format!("do: kill {victim}")), "{story}");
     }
+}
+
+#[test]
+fn cuts_a_forgotten_entry_and_a_flush_are_written_in_words() {
+    let spec = default_run().unwrap();
+    let mut simulation = spec.start().unwrap();
+    let first_cut = partition_command(&simulation, &[0]);
+    simulation.apply(first_cut.clone()).unwrap();
+    simulation.run_until(Instant::START + Duration::from_secs(1));
+    let forget =
+        Command::Forget { via: "ingester-4".into(), ring: "ingester".into(), id: "ingester-2".into() };
+    let deeds = vec![
+        (10, vec![first_cut]),
+        (30, vec![partition_command(&simulation, &[1])]),
+        (50, vec![Command::Heal {}]),
+        (70, kill("ingester-2")),
+        (150, vec![forget]),
+        (170, vec![Command::Flush { pod: "ingester-3".into() }]),
+    ];
+
+    let story = share(spec, deeds);
+    let actions: Vec<_> = story.lines().filter_map(|line| line.strip_prefix("do: ")).collect();
+    assert_eq!(
+        actions,
+        [
+            "cut ingester-0",
+            "cut ingester-1",
+            "heal",
+            "kill ingester-2",
+            "forget ingester-2",
+            "flush ingester-3"
+        ],
+        "{story}"
+    );
 }

@@ -35,10 +35,11 @@ pub fn link_to_experiment(
 
 fn describes(facts: &ClusterFacts, spec: &Scenario) -> bool {
     let shape = ClusterShape::settle(facts).deployed();
-    let run = to_run(shape);
-    // An experiment has clients of its own, and always begins with a running cluster.
-    let Options { workload, settled, .. } = run.options.clone();
-    shape.ingesters <= MAX_INGESTERS
-        && run.settings == spec.settings
-        && run.options == Options { workload, settled, ..spec.options.clone() }
+    shape.ingesters <= MAX_INGESTERS && have_same_cluster(&to_run(shape), spec)
+}
+
+/// Stories and experiments have clients of their own, and always begin with a running cluster, so those may differ.
+pub fn have_same_cluster(one: &Scenario, other: &Scenario) -> bool {
+    let Options { workload, settled, .. } = one.options.clone();
+    one.settings == other.settings && one.options == Options { workload, settled, ..other.options.clone() }
 }

@@ -17,7 +17,7 @@ use super::roster::{Fault, Member, Process, Roster};
 use crate::block::warning::Doubt;
 
 const CHOICES: &str = "kill POD, stop POD, start POD, restart POD, replace POD, replace POD with NAME, crash-loop POD, recover POD, \
-pause POD, resume POD, forget POD, lose POD, lose zone ZONE, lose the disk of POD, fill the disk of POD, free the disk of POD, \
+pause POD, resume POD, forget POD, flush POD, lose POD, lose zone ZONE, lose the disk of POD, fill the disk of POD, free the disk of POD, \
 slow down POD, speed up POD, cut POD, cut POD from POD, block the port of POD, unblock the port of POD, heal, \
 set the clock of POD TIME ahead, set the clock of POD TIME behind, fix the clock of POD, roll out, drain the nodes, scale to NUMBER, \
 stop DNS, start DNS, stop the store, start the store, stop the object store, start the object store, \
@@ -145,6 +145,7 @@ impl Context<'_> {
             ["pause", pod] => Command::Pause { pod: named(pod) },
             ["resume", pod] => Command::Resume { pod: named(pod) },
             ["forget", pod] => return self.forget(pod),
+            ["flush", pod] => Command::Flush { pod: named(pod) },
             ["lose", "the", "disk" | "disks", "of", pod]
             | ["lose", "disk", "of", pod]
             | ["lose", "disk", pod] => return Ok(self.lose_disk(&named(pod))),
