@@ -228,28 +228,27 @@ impl Incident {
     /// For a timeline: what begins, and what ends it. `who` names the pods.
     pub(super) fn mark(self, who: &str, is_plural: bool) -> [String; 2] {
         let of_pods = |fault: [&str; 2], repair: [&str; 2]| {
-            let form = usize::from(is_plural);
-            [format!("{who} {}", fault[form]), repair[form].to_owned()]
+            [fault, repair].map(|verb| format!("{who} {}", verb[usize::from(is_plural)]))
         };
         let plain = match self.event {
-            Event::Crash { .. } => return of_pods(["crashes", "crash"], ["it restarts", "they restart"]),
+            Event::Crash { .. } => return of_pods(["crashes", "crash"], ["restarts", "restart"]),
             Event::Death { .. } | Event::NodeOutage => {
-                return of_pods(["goes down", "go down"], ["it is back", "they are back"]);
+                return of_pods(["goes down", "go down"], ["is back", "are back"]);
             }
-            Event::NodeLoss => {
-                return of_pods(["is lost", "are lost"], ["it is replaced", "they are replaced"]);
-            }
-            Event::Hang { .. } => return of_pods(["hangs"; 2], ["it resumes"; 2]),
-            Event::Reclaim { .. } => return of_pods(["stops"; 2], ["it starts"; 2]),
-            Event::Cut { .. } => return of_pods(["is cut off"; 2], ["the network heals"; 2]),
+            Event::NodeLoss => return of_pods(["is lost", "are lost"], ["is replaced", "are replaced"]),
+            Event::Hang { .. } => return of_pods(["hangs"; 2], ["resumes"; 2]),
+            Event::Reclaim { .. } => return of_pods(["stops"; 2], ["starts"; 2]),
+            Event::Cut { .. } => return of_pods(["is cut off"; 2], ["can be reached again"; 2]),
             Event::Upgrade => ["the upgrade begins", ""],
             Event::Drain => ["the drain begins", ""],
             Event::Scale { .. } => ["you scale", ""],
-            Event::ZoneOutage => ["the zone goes down", "it is back"],
+            Event::ZoneOutage => ["the zone goes down", "the zone is back"],
             Event::FullDisk => ["the disk is full", "you free space"],
-            Event::ObjectStoreOutage | Event::RingStoreOutage { .. } => ["the store goes down", "it is back"],
+            Event::ObjectStoreOutage | Event::RingStoreOutage { .. } => {
+                ["the store goes down", "the store is back"]
+            }
             Event::GatewayLoss => ["the node is lost", "a new gateway is up"],
-            Event::BlockedGossip { .. } => ["the port is blocked", "it opens again"],
+            Event::BlockedGossip { .. } => ["the port is blocked", "the port opens"],
         };
         plain.map(str::to_owned)
     }

@@ -6,6 +6,9 @@ use ringside_engine::sim::lines::IngesterPhase;
 use ringside_engine::sim::{Pod, Process, Simulation};
 use serde::{Deserialize, Serialize};
 
+/// A pod can stop and remove its entry between two looks, but nobody forgets an entry this soon.
+const QUICK_STOP_SECS: u64 = 5;
+
 /// The first that applies counts.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum PodLabel {
@@ -81,6 +84,11 @@ impl RingWatch {
         self.moments.iter().find(has_unhealthy).map(|moment| moment.second)
     }
 
+    fn has_just_run(&self, index: usize, second: u64) -> bool {
+        let Some(earlier) = second.checked_sub(QUICK_STOP_SECS) else { return true };
+        self.at(earlier).and_then(|moment| moment.pods.get(index)).is_some_and(|look| look.is_running)
+    }
+
     pub(crate) fn observe(&mut self, simulation: &Simulation, second: u64) {
         // Events take the first pods, so the last querier is the least likely to be cut off itself.
         let queriers = simulation.pods.iter().filter(|pod| pod.target.has_querier() && pod.is_responsive());
@@ -96,7 +104,13 @@ impl RingWatch {
             let is_stopping = pod.process.as_deref().is_some_and(|process| process.stop_received);
             self.was_stopped[index] =
                 is_stopping || self.was_stopped[index] && !simulation.is_ready(pod.index);
-            pods.push(look_at(pod, viewer, self.was_stopped[index], simulation));
+            let mut look = look_at(pod, viewer, self.was_stopped[index], simulation);
+            if look.label == Some(PodLabel::Forgotten) && !look.is_running && self.has_just_run(index, second)
+            {
+                self.was_stopped[index] = true;
+                look.label = Some(PodLabel::Left);
+            }
+            pods.push(look);
         }
 
         let culprit = find_culprit(simulation, &pods);
