@@ -54,7 +54,7 @@ const makeRuns = async (block, jobs, isWanted) => {
 };
 
 /**
- * Runs an experiment to its end, or until it is no longer wanted. Returns its runs, by key.
+ * Makes all runs of an experiment, and returns them by key. It stops early if `isWanted` returns false.
  * @param {string} block
  * @param {{wantsCost: boolean, isWanted: () => boolean, show?: (step: Step) => void, pictures?: string}} options
  */

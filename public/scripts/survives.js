@@ -24,6 +24,8 @@ const update = async () => {
   const mine = turn;
   const request = { name: "survives", settings: settings(), finding: state.finding, files: state.files, whose: state.whose };
   setPart("first-fix", "");
+  // The tab's cluster doesn't have the changes that are on trial here.
+  element("try").setAttribute("href", `try.html${state.trial ? `#${new URLSearchParams({ settings: state.settings })}` : ""}`);
   try {
     const worker = await simulator();
     /** @type {{html: Record<string, string>, rows?: unknown[], share?: Record<string, string>}} */

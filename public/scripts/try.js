@@ -111,8 +111,19 @@ const writeLines = (changed) => {
   return needsEvent && lines.length ? ["event: crash", ...lines] : lines;
 };
 
+/**
+ * Gives the block's cluster another value, so that two new ones can be compared.
+ * @param {HTMLInputElement} field
+ */
+const changeToday = (field) => {
+  const key = field.closest(".change")?.querySelector("select")?.value;
+  const others = rest.trimEnd().split("\n").filter((line) => !line.replaceAll("_", "-").startsWith(`${key}:`));
+  rest = `${others.join("\n")}\n${field.value.trim() && `${key}: ${field.value.trim()}\n`}`;
+};
+
 menus.addEventListener("submit", (event) => event.preventDefault());
 menus.addEventListener("change", ({ target }) => {
+  if (target instanceof HTMLInputElement && target.name === "today") changeToday(target);
   const lines = writeLines(target);
   location.assign(addressOf(lines.length ? `${rest}\n${lines.join("\n")}\n` : rest));
 });

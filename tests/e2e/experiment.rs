@@ -71,6 +71,31 @@ fn a_bad_value_stays_in_its_field_and_back_returns_to_the_last_answer() {
 }
 
 #[test]
+fn two_new_values_are_compared_and_a_trial_on_the_table_comes_along() {
+    let site = Site::start();
+    let page = Page::open(&site.address, Screen::DESKTOP);
+    paste_values(&page);
+    page.click("#try");
+    page.click("#presets a[href*='reclaim']");
+    choose(&page, "#change-0-value", "6");
+    page.wait_for_text("#headline", "With write.replicas: 6, requests keep working");
+
+    choose(&page, "#change-0-today", "four");
+    page.wait_for_text("#refused", "whole number");
+    assert_eq!(page.count("#change-0-today[value=four]"), 1);
+    choose(&page, "#change-0-today", "4");
+    page.wait_for_text("#whose", "4 write pods");
+    page.wait_for_text("#headline", "With write.replicas: 6, lines are hidden");
+
+    page.navigate("whatif/index.html");
+    page.wait_for_text("#table-title", "What your cluster survives");
+    choose(&page, "[name=ingesters]", "5");
+    page.click("#try[href*='ingesters%3D5']");
+    page.wait_for_text("#whose", "5 write pods");
+    page.assert_console_is_clean();
+}
+
+#[test]
 fn a_row_of_the_table_leads_to_its_event_and_the_playhead_moves_both_pictures() {
     let site = Site::start();
     let page = Page::open_at(&site.address, "whatif/survives-three.html", Screen::DESKTOP);

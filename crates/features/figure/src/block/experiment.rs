@@ -155,6 +155,14 @@ impl FigureBlock {
         self.changes.iter().find(|entry| entry.line == setting.line).unwrap_or(setting)
     }
 
+    /// A wrong value is found in a cluster line, but the reader wrote it in a line `compare`.
+    fn blame_change(&self, error: BlockError) -> BlockError {
+        match self.changes.iter().find(|entry| Some(entry.line) == error.line()) {
+            Some(entry) => entry.error(error.into_parts().1),
+            None => error,
+        }
+    }
+
     fn change_cluster(&self, settings: &[Entry]) -> Result<ClusterFacts, BlockError> {
         let with = |settings: &mut dyn Iterator<Item = &Entry>| {
             let mut block = self.clone();
@@ -164,8 +172,7 @@ impl FigureBlock {
             }
             read_cluster(&block)
         };
-        // That names a wrong value.
-        with(&mut settings.iter())?;
+        with(&mut settings.iter()).map_err(|error| self.blame_change(error))?;
 
         let is_folder = |setting: &&Entry| FOLDER_KEYS.contains(&&*setting.key) && setting.value() != DEFAULT;
         let mut facts = with(&mut settings.iter().filter(|setting| !is_folder(setting)))?;

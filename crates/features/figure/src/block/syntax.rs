@@ -169,9 +169,18 @@ pub(super) fn unquote(text: &str) -> String {
 
 /// A line's value as it was typed, which may be wrong: an event's name with its parameters, or settings.
 pub fn split_pairs(text: &str) -> Vec<(String, String)> {
-    let to_pair = |part: &str| {
-        let (name, value) = part.split_once('=').unwrap_or((part, ""));
-        (name.trim().replace('_', "-"), value.trim().to_owned())
-    };
-    text.split(',').map(to_pair).collect()
+    let mut pairs: Vec<(String, String)> = Vec::new();
+    for part in text.split(',') {
+        match pairs.last_mut() {
+            // No name begins with a digit, so this is a value such as “4, 6”, whose own error says more.
+            Some((_, value)) if part.trim_start().starts_with(|first: char| first.is_ascii_digit()) => {
+                *value += &format!(", {}", part.trim());
+            }
+            _ => {
+                let (name, value) = part.split_once('=').unwrap_or((part, ""));
+                pairs.push((name.trim().replace('_', "-"), value.trim().to_owned()));
+            }
+        }
+    }
+    pairs
 }

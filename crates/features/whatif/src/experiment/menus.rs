@@ -14,7 +14,11 @@ use ringside_figure::block::experiment::{
 
 use super::settings::{USUAL, label, list_choices, show_value, suggest};
 
-pub(super) fn render_menus(block: &FigureBlock, facts: &ClusterFacts) -> Markup {
+/// `facts` is `None` if a cluster line is wrong.
+pub(super) fn render_menus(block: &FigureBlock, facts: Option<&ClusterFacts>) -> Markup {
+    let find_typed = |key: &str| if facts.is_some() { None } else { block.get(key) };
+    let blank = ClusterFacts::BLANK;
+    let facts = facts.unwrap_or(&blank);
     let shape = to_shape(facts);
     let [events, changes] = block.experiment_lines();
     let changes: Vec<_> = changes.iter().flat_map(|line| split_pairs(line)).collect();
@@ -30,8 +34,8 @@ pub(super) fn render_menus(block: &FigureBlock, facts: &ClusterFacts) -> Markup 
         }
         div class="changes" {
             span { "with" }
-            @for (index, change) in changes.iter().enumerate() { (render_change(index, Some(change), facts, shape)) }
-            @if changes.len() < MAX_CHANGES { (render_change(changes.len(), None, facts, shape)) }
+            @for (index, change) in changes.iter().enumerate() { (render_change(index, Some(change), find_typed(&change.0), facts)) }
+            @if changes.len() < MAX_CHANGES { (render_change(changes.len(), None, None, facts)) }
         }
     }
 }
@@ -52,6 +56,7 @@ fn render_event(index: usize, line: Option<&String>, shape: ClusterShape) -> Mar
             label {
                 (before) " "
                 input type="text" id={ "event-" (index) "-" (parameter.name()) } name=(parameter.name()) size="4" autocomplete="off"
+                    aria-label=[(parameter == Parameter::Pods).then_some("Number of pods")]
                     value=[typed.or(usual.clone())] data-usual=[&usual] placeholder=[usual.is_none().then_some(unset)];
                 " " (behind)
             }
@@ -69,7 +74,7 @@ fn render_event(index: usize, line: Option<&String>, shape: ClusterShape) -> Mar
             }
             @for (parameter, usual) in chosen.map(Incident::parameters).unwrap_or_default() {
                 @let words = match parameter {
-                    Parameter::Pods => ["", "at once"],
+                    Parameter::Pods => ["×", ""],
                     Parameter::Every => ["next pod after", ""],
                     Parameter::To => ["to", "pods"],
                     Parameter::For | Parameter::After => ["for", ""],
@@ -84,9 +89,10 @@ fn render_event(index: usize, line: Option<&String>, shape: ClusterShape) -> Mar
 fn render_change(
     index: usize,
     change: Option<&(String, String)>,
+    typed_today: Option<String>,
     facts: &ClusterFacts,
-    shape: ClusterShape,
 ) -> Markup {
+    let shape = to_shape(facts);
     let (name, value) = change.map_or((String::new(), ""), |(key, value)| (key.replace('-', "_"), value));
     let option = |setting: &str| {
         let current = current_value(facts, setting);
@@ -100,7 +106,7 @@ fn render_change(
     let mut others: Vec<_> = comparable_names().filter(|setting| !USUAL.contains(setting)).collect();
     others.sort_unstable();
 
-    let current = current_value(facts, &name);
+    let current = typed_today.unwrap_or_else(|| current_value(facts, &name));
     let choices = list_choices(&name, &current);
     let word = to_written_word(&name, value).unwrap_or(value);
     let (id, value_label) =
@@ -116,7 +122,13 @@ fn render_change(
                 optgroup label="Other settings" { @for setting in others { (option(setting)) } }
             }
             @if change.is_some() {
-                @if !current.is_empty() { span { (show_value(&current)) " →" } }
+                @if !choices.is_empty() && !current.is_empty() {
+                    span { (show_value(&current)) " →" }
+                } @else if !current.is_empty() {
+                    input type="text" id={ "change-" (index) "-today" } name="today" value=(current) size="4" autocomplete="off"
+                        aria-label={ "Today’s value of " (label(&name, shape)) };
+                    span { "→" }
+                }
                 @if choices.contains(&word) {
                     select id=(id) name="value" aria-label=(value_label) {
                         @for choice in choices { option value=(choice) selected[*choice == word] { (show_value(choice)) } }

@@ -128,7 +128,11 @@ impl Study {
             let new_ones = Incident::offered(changed).filter(|incident| !incident.is_possible(today));
             let others =
                 Incident::offered(today).chain(new_ones).chain([Event::Crash { pods: 2 }.into(), two_down]);
-            for incident in others.filter(|incident| experiment.incidents != [*incident]) {
+            // Scaling to one number removes more pods from the larger cluster, which is no cost of its size.
+            let is_fair = |incident: &Incident| {
+                today.ingesters == changed.ingesters || !matches!(incident.event, Event::Scale { .. })
+            };
+            for incident in others.filter(|incident| experiment.incidents != [*incident]).filter(is_fair) {
                 // Some need more pods than there are.
                 probes.extend(
                     experiment

@@ -8,7 +8,7 @@ use ringside_change::outcome::Column;
 use ringside_draw::geometry::{Point, Size};
 use ringside_draw::ring::{Rect, paint_schematic};
 use ringside_draw::scene::Scene;
-use ringside_draw::sheet::Verdict;
+use ringside_draw::sheet::{Tone, Verdict};
 use ringside_draw::svg::{SvgColours, render_shapes};
 use ringside_engine::base::query;
 use ringside_simulator::view::lanes::class_of;
@@ -198,7 +198,7 @@ impl Study {
                 @for loss in &losses { (render_finding(loss)) }
                 @match (is_done, depth) {
                     (true, _) => @if losses.is_empty() { (NO_COST) },
-                    (false, Depth::Cost) => span class="note" { "Trying the other events…" },
+                    (false, Depth::Cost) => @if self.is_done(Depth::Headline) { span class="note" { "Trying the other events…" } },
                     (false, Depth::Headline) => button type="button" class="line" id="find-cost" { "Try the other events" },
                 }
                 @if is_done && self.changes_tokens() {
@@ -213,7 +213,21 @@ impl Study {
     }
 
     pub(super) fn render_notes(&self) -> Markup {
-        html! { (self.describe_runs()) " " (self.notes()) @if !self.shown_runs().is_empty() { " " (SCHEMATIC) } }
+        let end = self.axis_end();
+        let has = |column, tone| {
+            let mut runs = self.shown_runs().into_iter().map(|(side, run)| self.to_compared(side, run));
+            runs.any(|run| run.list_stretches(column, end).iter().any(|stretch| stretch.look.tone == tone))
+        };
+        let hides_lines = self.shown_runs().iter().any(|(_, run)| run.hidden_secs > 0);
+        html! {
+            (self.describe_runs()) " "
+            @if hides_lines { "Hidden lines are stored, but queries don’t return them. " }
+            @if has(Column::Pushes, Tone::NoSpare) || has(Column::Queries, Tone::NoSpare) {
+                "“No spare” means that one more lost pod would fail requests. "
+            }
+            (self.notes())
+            @if !self.shown_runs().is_empty() { " " (SCHEMATIC) }
+        }
     }
 
     /// `block` is the experiment's text.

@@ -41,7 +41,7 @@ const fn preset([name, question, story]: [&'static str; 3], ingesters: usize, li
     Preset { name, question, story, ingesters, premise: None, lines }
 }
 
-pub const PRESETS: [Preset; 12] = [
+pub const PRESETS: [Preset; 13] = [
     preset(
         ["auto-forget", "Should auto-forget be on?", "One pod stays down, and another crashes."],
         4,
@@ -71,6 +71,11 @@ pub const PRESETS: [Preset; 12] = [
         ["more-pods", "Do more pods shrink an outage?", "Two pods crash at once."],
         4,
         "event: crash, pods=2\ncompare: ingesters={2}",
+    ),
+    preset(
+        ["tokens", "Do more tokens help?", "Two pods crash at once."],
+        4,
+        "event: crash, pods=2\ncompare: num-tokens=512",
     ),
     preset(
         ["zones", "Do I need zones?", "A zone is down for 10 minutes."],

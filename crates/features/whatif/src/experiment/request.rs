@@ -154,7 +154,7 @@ fn open(mut text: String, preset: &str, own: Option<&ClusterFacts>) -> Value {
                 }
             },
         ),
-        ("menus", render_menus(&block, facts.as_ref().unwrap_or(&ClusterFacts::BLANK))),
+        ("menus", render_menus(&block, facts.as_ref())),
         ("question", html! { @if let Some(study) = &study { (study.question()) } }),
         (
             "refused",

@@ -7,10 +7,11 @@ use ringside_cluster::shape::path::PathPod;
 use ringside_figure::block::experiment::current_value;
 
 /// They head the menu, in this order.
-pub(super) const USUAL: [&str; 13] = [
+pub(super) const USUAL: [&str; 14] = [
     "gateway",
     "ingesters",
     "replication_factor",
+    "num_tokens",
     "zones",
     "mode",
     "volumes",

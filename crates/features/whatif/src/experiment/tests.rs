@@ -132,6 +132,24 @@ fn actions_take_the_pods_in_the_same_places_of_the_changed_cluster() {
 }
 
 #[test]
+fn a_pod_that_removes_its_own_entry_has_left_and_is_never_called_forgotten() {
+    let list_labels = |lines: &str| {
+        let study = study(&format!("{EXAMPLE}{lines}"));
+        let moments = study.run(&study.jobs(Depth::Headline)[0]).unwrap().summary.ring.moments;
+        moments.into_iter().flat_map(|moment| moment.pods).filter_map(|pod| pod.label).collect::<Vec<_>>()
+    };
+
+    for lines in ["event: reclaim\nevent: reclaim", "event: upgrade", "event: scale"] {
+        let labels = list_labels(lines);
+        assert!(
+            labels.contains(&PodLabel::Left) && !labels.contains(&PodLabel::Forgotten),
+            "{lines}: {labels:?}"
+        );
+    }
+    assert!(list_labels("autoforget-unhealthy: on\nevent: down").contains(&PodLabel::Forgotten));
+}
+
+#[test]
 fn a_cluster_that_never_works_gets_the_verdict_of_its_table() {
     let study = answer("event: crash\ncompare: ingesters=1");
 
@@ -146,6 +164,8 @@ fn a_bad_block_names_its_line_and_the_mistake() {
         ("event: hang, for=2h", "“for” takes a time such as 1m30s, up to 1h."),
         ("event: hang, pods=2", "“hang” only takes “for” and “after”."),
         ("event: crash\ncompare: replication-factor=9", "Enter a whole number from 1 to 7."),
+        ("event: crash\ncompare: ingesters=4, 6", "“compare: ingesters=4, 6”: Enter a whole number"),
+        ("event: crash\ncompare: gateway=many", "Line 3, “compare: gateway=many”: "),
         (
             "event: crash\ncompare: replication-factor=3",
             "Line 3, “compare: replication-factor=3”: replication_factor is already 3.",

@@ -11,6 +11,7 @@ use ringside_cluster::shape::ClusterShape;
 use ringside_cluster::shape::omissions::describe_omissions;
 use ringside_engine::base::text::{format_list, join_sentences, plural};
 use ringside_figure::block::described::describe_unknown;
+use ringside_figure::block::experiment::Experiment;
 
 use super::settings::{label, show_value};
 use super::{Depth, Study};
@@ -92,9 +93,33 @@ impl Study {
     }
 
     pub(super) fn lead(&self) -> String {
+        if !self.is_done(Depth::Headline) {
+            return String::new();
+        }
+        join_sentences([&*self.describe_outcomes()].into_iter().chain(self.list_premises()))
+    }
+
+    /// Without these, the headline would claim too much.
+    fn list_premises(&self) -> Vec<&'static str> {
+        let Experiment { shapes, incidents, .. } = &self.experiment;
+        let mut sentences = Vec::new();
+        if let [today, changed] = shapes[..]
+            && changed.zones > 1
+            && today.mode() != Mode::Distributed
+        {
+            sentences.push("Only Distributed mode has zones, so the change also switches to that mode.");
+        }
+        if incidents.iter().any(|incident| incident.event == Event::ZoneOutage)
+            && shapes.iter().any(|shape| shape.zones == 1)
+        {
+            sentences.push("This assumes that your pods are spread evenly over 3 zones.");
+        }
+        sentences
+    }
+
+    fn describe_outcomes(&self) -> String {
         let [today, changed] = self.summaries(0);
         match &self.breakdowns[..] {
-            _ if !self.is_done(Depth::Headline) => String::new(),
             [None] => explain_alone(&today),
             [None, None] => write_lead([&today, &changed], &self.differences(0)),
             [Some(_), None] => {
@@ -142,18 +167,6 @@ impl Study {
                     incident.describe_kind(plot.shape)
                 ));
             }
-        }
-        if let [today, changed] = experiment.shapes[..]
-            && changed.zones > 1
-            && today.mode() != Mode::Distributed
-        {
-            sentences.push(
-                "Only Distributed mode has zones, so the change also switches to that mode.".to_owned(),
-            );
-        }
-        let has = |test: fn(Event) -> bool| experiment.incidents.iter().any(|incident| test(incident.event));
-        if has(|event| event == Event::ZoneOutage) && experiment.shapes.iter().any(|shape| shape.zones == 1) {
-            sentences.push("This assumes that your pods are spread evenly over 3 zones.".to_owned());
         }
         sentences.push(describe_unknown(&experiment.clusters[0]));
         sentences.extend(experiment.shapes.iter().map(|shape| describe_omissions(*shape)));
