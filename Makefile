@@ -261,7 +261,7 @@ fmt: toolchain
 # --all-targets leaves out the targets that don't run by default, so the second call names them.
 clippy: toolchain
 	cargo clippy --locked --features bench --all-targets -- --deny warnings
-	cargo clippy --locked --features bench --test e2e --test cluster --test loki --bench arrival --bench cluster --bench frames --bench simulator -- --deny warnings
+	cargo clippy --locked --features bench --test e2e --test cluster --test loki --bench arrival --bench cluster --bench experiments --bench frames --bench simulator -- --deny warnings
 
 # With the profile of the page, to reuse its compiled macros.
 clippy-web: toolchain
@@ -328,6 +328,7 @@ bench-web: page chromium ## Benchmarks in headless Chromium
 	cargo bench $(WASM) --bench web_clusters
 	cargo bench $(WASM) --bench web_doctor
 	cargo bench --locked --bench arrival --bench frames --bench simulator
+	cargo bench --locked --profile release --bench experiments
 
 bench-cluster: toolchain kubernetes ## Time and memory of `check -n` with 3 and 100 pods, and with hung ones
 	@scripts/install.sh system /usr/bin/time time gnu-time

@@ -89,9 +89,10 @@ fn two_new_values_are_compared_and_a_trial_on_the_table_comes_along() {
 
     page.navigate("whatif/index.html");
     page.wait_for_text("#table-title", "What your cluster survives");
-    choose(&page, "[name=ingesters]", "5");
-    page.click("#try[href*='ingesters%3D5']");
-    page.wait_for_text("#whose", "5 write pods");
+    page.click("#fact-ingesters");
+    page.click("[aria-label='Ingesters: one more']");
+    page.click("#try[href*='ingesters%3D4']");
+    page.wait_for_text("#whose", "4 write pods");
     page.assert_console_is_clean();
 }
 

@@ -223,7 +223,7 @@ impl Study {
             (self.describe_runs()) " "
             @if hides_lines { "Hidden lines are stored, but queries don’t return them. " }
             @if has(Column::Pushes, Tone::NoSpare) || has(Column::Queries, Tone::NoSpare) {
-                "“No spare” means that one more lost pod would fail requests. "
+                "“No spare” means that requests can fail if one more pod goes. "
             }
             (self.notes())
             @if !self.shown_runs().is_empty() { " " (SCHEMATIC) }
