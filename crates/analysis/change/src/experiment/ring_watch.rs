@@ -6,7 +6,7 @@ use ringside_engine::sim::lines::IngesterPhase;
 use ringside_engine::sim::{Pod, Process, Simulation};
 use serde::{Deserialize, Serialize};
 
-/// A pod can stop and remove its entry between two looks, but nobody forgets an entry this soon.
+/// A pod can stop and remove its entry between two looks, but no entry is forgotten this soon after a crash.
 const QUICK_STOP_SECS: u64 = 5;
 
 /// The first that applies counts.
