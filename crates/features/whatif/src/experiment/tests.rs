@@ -81,7 +81,7 @@ fn each_preset_finds_its_cost() {
         ("zones", "If you run helm upgrade, "),
         ("spot-nodes", "If a zone is down, "),
         ("gateway", "1 more pod"),
-        ("scale-down", "If you run helm upgrade, lines are hidden"),
+        ("scale-down", "If you run helm upgrade, lines stay hidden for longer"),
         ("consul", "If gossip is blocked for 3\u{202f}min, requests fail"),
     ];
     for (name, expected) in sweep::one_in(10, costs) {
