@@ -20,7 +20,7 @@ use ringside_whatif::cluster::reading::ClusterReading;
 use ringside_whatif::experiment::{Depth, Study};
 use serde_json::json;
 
-/// For the table and the first lanes. The longer steps are measured once.
+/// For the table, the first lanes and five seeds. The longer steps are measured once.
 const PAIR_COUNT: usize = 5;
 const VALUES: &str = include_str!("../examples/simple-scalable/values.yaml");
 const AUTO_FORGET: &str = "event: down\nevent: crash, after=2m\ncompare: autoforget-unhealthy=on\n";
@@ -37,6 +37,8 @@ struct Cluster {
 #[derive(Clone, Copy)]
 enum Goal {
     Lanes,
+    /// If they disagree, the headline takes more.
+    FiveSeeds,
     Headline,
     Cost,
 }
@@ -78,6 +80,9 @@ fn main() {
     for cluster in &clusters {
         for (place, stopwatch) in stopwatches {
             report(format!("{}, {place}", cluster.name), &|| cluster.describe_ratios(stopwatch));
+            report(format!("{}, five seeds, {place}", cluster.name), &|| {
+                format!("{:.1}", cluster.time_pairs(stopwatch, Goal::FiveSeeds).1)
+            });
         }
         report(format!("{}, an edit in Chromium", cluster.name), &|| chromium.describe_edit(cluster));
     }
@@ -94,21 +99,25 @@ impl Cluster {
         write_lines(&reading.to_query_string(), None).unwrap() + lines + self.changes
     }
 
-    fn describe_ratios(&self, stopwatch: &dyn Stopwatch) -> String {
+    /// The medians of the table's time, and of the goal's ratio to it.
+    fn time_pairs(&self, stopwatch: &dyn Stopwatch, goal: Goal) -> (f64, f64) {
         let block = self.write_block(AUTO_FORGET);
-        let (tables, ratios) = (0..PAIR_COUNT)
-            .map(|_| {
-                let table = stopwatch.time_table(&self.values);
-                (table, stopwatch.time_experiment(&block, Goal::Lanes) / table)
-            })
-            .unzip();
-        let table = median(tables);
+        let (mut tables, mut ratios) = (Vec::new(), Vec::new());
+        for _ in 0..PAIR_COUNT {
+            let table = stopwatch.time_table(&self.values);
+            tables.push(table);
+            ratios.push(stopwatch.time_experiment(&block, goal) / table);
+        }
+        (median(tables), median(ratios))
+    }
+
+    fn describe_ratios(&self, stopwatch: &dyn Stopwatch) -> String {
+        let (table, lanes) = self.time_pairs(stopwatch, Goal::Lanes);
+        let time_once = |lines, goal| stopwatch.time_experiment(&self.write_block(lines), goal) / table;
         format!(
-            "table {table:.0} ms; first lanes {:.2}, headline {:.1}, 20 seeds of a cut {:.1}, cost {:.1}",
-            median(ratios),
-            stopwatch.time_experiment(&block, Goal::Headline) / table,
-            stopwatch.time_experiment(&self.write_block(CUT), Goal::Headline) / table,
-            stopwatch.time_experiment(&block, Goal::Cost) / table,
+            "table {table:.0} ms; first lanes {lanes:.2}, 20 seeds of a cut {:.1}, cost {:.1}",
+            time_once(CUT, Goal::Headline),
+            time_once(AUTO_FORGET, Goal::Cost),
         )
     }
 }
@@ -130,6 +139,7 @@ impl Stopwatch for Terminal {
     fn time_experiment(&self, block: &str, goal: Goal) -> f64 {
         let (depth, max_rounds) = match goal {
             Goal::Lanes => (Depth::Headline, 1),
+            Goal::FiveSeeds => (Depth::Headline, 2),
             Goal::Headline => (Depth::Headline, usize::MAX),
             Goal::Cost => (Depth::Cost, usize::MAX),
         };
@@ -155,6 +165,9 @@ impl Goal {
     const fn condition(self) -> &'static str {
         match self {
             Self::Lanes => "document.querySelector('#result:not([hidden]) .lane')",
+            Self::FiveSeeds => {
+                "jobCount > 10 || document.querySelector('#headline').textContent.startsWith('With')"
+            }
             Self::Headline => "document.querySelector('#headline').textContent.startsWith('With')",
             Self::Cost => {
                 "document.querySelector('#headline').textContent.startsWith('With') && !main.ariaBusy"
@@ -169,6 +182,12 @@ fn time_in_page(page: &Page, action: &str, condition: &str) -> (f64, f64) {
         "const main = document.querySelector('main');
         const start = performance.now();
         let [tick, longest] = [start, 0];
+        let jobCount = 0;
+        const post = Worker.prototype.postMessage;
+        Worker.prototype.postMessage = function (message) {{
+          if (JSON.stringify(message).includes('probe')) jobCount++;
+          post.call(this, message);
+        }};
         window.__times = null;
         const timer = setInterval(() => {{
           longest = Math.max(longest, performance.now() - tick);

@@ -163,6 +163,10 @@ element("pictures").addEventListener("input", ({ target }) => {
 });
 main.addEventListener("click", ({ target }) => {
   if (!(target instanceof HTMLElement)) return;
+  if (target.id === "more-fields") {
+    menus.classList.add("unfolded");
+    all(menus, ".usual input", HTMLInputElement)[0]?.focus();
+  }
   if (target.id === "play") togglePlay(target);
   if (target.id === "find-cost") begin(() => compute(true));
   if (target.id === "copy-link") copy(target, addressOf(block), () => "Copy it from the address bar");

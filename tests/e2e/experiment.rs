@@ -97,6 +97,19 @@ fn two_new_values_are_compared_and_a_trial_on_the_table_comes_along() {
 }
 
 #[test]
+fn two_events_fit_into_one_row_until_the_reader_asks_for_all_fields() {
+    let site = Site::start();
+    let page = Page::open_at(&site.address, "whatif/try.html?preset=auto-forget", Screen::DESKTOP);
+    page.wait_for_text("#headline", "With autoforget_unhealthy");
+    let count_rows = "return new Set([...menus.querySelectorAll('select')].map(it => it.offsetTop)).size";
+    assert_eq!(page.eval(count_rows, &[]), json!(1));
+
+    page.click("#more-fields");
+    assert_eq!(page.count("#event-0-pods:focus"), 1);
+    page.assert_console_is_clean();
+}
+
+#[test]
 fn a_row_of_the_table_leads_to_its_event_and_the_playhead_moves_both_pictures() {
     let site = Site::start();
     let page = Page::open_at(&site.address, "whatif/survives-three.html", Screen::DESKTOP);

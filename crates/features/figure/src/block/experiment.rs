@@ -50,8 +50,7 @@ pub enum Misfit {
 }
 
 /// The value that a run has for a setting, as a block would write it. Empty if the cluster has no such thing.
-pub fn current_value(facts: &ClusterFacts, name: &str) -> String {
-    let shape = described::to_shape(facts);
+pub fn current_value(facts: &ClusterFacts, shape: ClusterShape, name: &str) -> String {
     if let Some(&setting) = Tunable::ALL.iter().find(|setting| setting.name() == name) {
         return setting.format(shape.tuned(setting));
     }
@@ -113,9 +112,11 @@ impl FigureBlock {
         for setting in &settings {
             let name = setting.key.replace('-', "_");
             let alone = self.change_cluster(std::slice::from_ref(setting))?;
-            let (before, after) = (current_value(&clusters[0], &name), current_value(&alone, &name));
-            if before == after || described::to_shape(&alone) == described::to_shape(&clusters[0]) {
-                return Err(self.find_line(setting).error(format!(
+            let [today, changed] = [&clusters[0], &alone].map(described::to_shape);
+            let (before, after) =
+                (current_value(&clusters[0], today, &name), current_value(&alone, changed, &name));
+            if before == after || today == changed {
+                return Err(self.find_change(Some(setting.line)).unwrap_or(setting).error(format!(
                     "{name} is already {}.",
                     if before.is_empty() { &after } else { &before }
                 )));
@@ -151,13 +152,13 @@ impl FigureBlock {
         Ok(settings)
     }
 
-    fn find_line<'a>(&'a self, setting: &'a Entry) -> &'a Entry {
-        self.changes.iter().find(|entry| entry.line == setting.line).unwrap_or(setting)
+    fn find_change(&self, line: Option<usize>) -> Option<&Entry> {
+        self.changes.iter().find(|entry| Some(entry.line) == line)
     }
 
     /// A wrong value is found in a cluster line, but the reader wrote it in a line `compare`.
     fn blame_change(&self, error: BlockError) -> BlockError {
-        match self.changes.iter().find(|entry| Some(entry.line) == error.line()) {
+        match self.find_change(error.line()) {
             Some(entry) => entry.error(error.into_parts().1),
             None => error,
         }

@@ -29,13 +29,14 @@ pub(super) fn render_menus(block: &FigureBlock, facts: Option<&ClusterFacts>) ->
                 strong { "you take the block’s actions" }
             } @else {
                 @for (index, line) in events.iter().enumerate() { (render_event(index, Some(line), shape)) }
+                @if events.len() > 1 { button type="button" id="more-fields" aria-label="Show all fields" title="Show all fields" { "…" } }
                 @if events.len() < MAX_EVENTS { (render_event(events.len(), None, shape)) }
             }
         }
         div class="changes" {
             span { "with" }
-            @for (index, change) in changes.iter().enumerate() { (render_change(index, Some(change), find_typed(&change.0), facts)) }
-            @if changes.len() < MAX_CHANGES { (render_change(changes.len(), None, None, facts)) }
+            @for (index, change) in changes.iter().enumerate() { (render_change(index, Some(change), find_typed(&change.0), facts, shape)) }
+            @if changes.len() < MAX_CHANGES { (render_change(changes.len(), None, None, facts, shape)) }
         }
     }
 }
@@ -53,7 +54,7 @@ fn render_event(index: usize, line: Option<&String>, shape: ClusterShape) -> Mar
         let usual = usual.map(|value| parameter.format(value));
         let unset = if parameter == Parameter::Every { "Ready" } else { "ever" };
         html! {
-            label {
+            label class=[(typed.is_none() && parameter != Parameter::After).then_some("usual")] {
                 (before) " "
                 input type="text" id={ "event-" (index) "-" (parameter.name()) } name=(parameter.name()) size="4" autocomplete="off"
                     aria-label=[(parameter == Parameter::Pods).then_some("Number of pods")]
@@ -91,13 +92,13 @@ fn render_change(
     change: Option<&(String, String)>,
     typed_today: Option<String>,
     facts: &ClusterFacts,
+    shape: ClusterShape,
 ) -> Markup {
-    let shape = to_shape(facts);
     let (name, value) = change.map_or((String::new(), ""), |(key, value)| (key.replace('-', "_"), value));
     let option = |setting: &str| {
-        let current = current_value(facts, setting);
+        let current = current_value(facts, shape, setting);
         html! {
-            option value=(setting.replace('_', "-")) data-suggested=(suggest(setting, facts, shape)) selected[setting == name] {
+            option value=(setting.replace('_', "-")) data-suggested=(suggest(setting, &current, shape)) selected[setting == name] {
                 (label(setting, shape))
                 @if setting != name && !current.is_empty() { " (now " (show_value(&current)) ")" }
             }
@@ -106,7 +107,7 @@ fn render_change(
     let mut others: Vec<_> = comparable_names().filter(|setting| !USUAL.contains(setting)).collect();
     others.sort_unstable();
 
-    let current = typed_today.unwrap_or_else(|| current_value(facts, &name));
+    let current = typed_today.unwrap_or_else(|| current_value(facts, shape, &name));
     let choices = list_choices(&name, &current);
     let word = to_written_word(&name, value).unwrap_or(value);
     let (id, value_label) =
@@ -122,9 +123,9 @@ fn render_change(
                 optgroup label="Other settings" { @for setting in others { (option(setting)) } }
             }
             @if change.is_some() {
-                @if !choices.is_empty() && !current.is_empty() {
+                @if choices.len() > 2 && !current.is_empty() {
                     span { (show_value(&current)) " →" }
-                } @else if !current.is_empty() {
+                } @else if choices.is_empty() && !current.is_empty() {
                     input type="text" id={ "change-" (index) "-today" } name="today" value=(current) size="4" autocomplete="off"
                         aria-label={ "Today’s value of " (label(&name, shape)) };
                     span { "→" }

@@ -111,37 +111,40 @@ impl Probe {
 
 impl Study {
     pub fn new(block: &FigureBlock) -> Result<Self, BlockError> {
-        let experiment = block.to_experiment()?;
-        let breakdowns: Vec<_> = experiment.clusters.iter().map(find_breakdown).collect();
-        let actions = block.get("do").unwrap_or_default();
-        let mut probes = vec![Probe::new(
-            &experiment,
-            experiment.incidents.clone(),
-            experiment.plots.clone(),
-            actions.trim(),
-        )];
-
-        if let [None, None] = breakdowns[..] {
-            let two_down = Incident { timer_secs: Some(180), ..Event::Death { zones: 0, pods: 2 }.into() };
-            let [today, changed] = [experiment.shapes[0], experiment.shapes[1]];
-            // The change may also bring an event that can't happen today.
-            let new_ones = Incident::offered(changed).filter(|incident| !incident.is_possible(today));
-            let others =
-                Incident::offered(today).chain(new_ones).chain([Event::Crash { pods: 2 }.into(), two_down]);
-            // Scaling to one number removes more pods from the larger cluster, which is no cost of its size.
-            let is_fair = |incident: &Incident| {
-                today.ingesters == changed.ingesters || !matches!(incident.event, Event::Scale { .. })
-            };
-            for incident in others.filter(|incident| experiment.incidents != [*incident]).filter(is_fair) {
-                // Some need more pods than there are.
-                probes.extend(
-                    experiment
-                        .plot(&[incident])
-                        .map(|plots| Probe::new(&experiment, vec![incident], plots, "")),
-                );
-            }
+        let mut study = Self::without_costs(block)?;
+        if study.has_two_sides() {
+            study.add_other_events();
         }
-        Ok(Self { experiment, breakdowns, probes, runs: BTreeMap::new() })
+        Ok(study)
+    }
+
+    /// Quicker than `new`, and enough for the headline.
+    fn without_costs(block: &FigureBlock) -> Result<Self, BlockError> {
+        let experiment = block.to_experiment()?;
+        let breakdowns = experiment.clusters.iter().map(find_breakdown).collect();
+        let actions = block.get("do").unwrap_or_default();
+        let own =
+            Probe::new(&experiment, experiment.incidents.clone(), experiment.plots.clone(), actions.trim());
+        Ok(Self { experiment, breakdowns, probes: vec![own], runs: BTreeMap::new() })
+    }
+
+    fn add_other_events(&mut self) {
+        let experiment = &self.experiment;
+        let two_down = Incident { timer_secs: Some(180), ..Event::Death { zones: 0, pods: 2 }.into() };
+        let [today, changed] = [experiment.shapes[0], experiment.shapes[1]];
+        // The change may also bring an event that can't happen today.
+        let new_ones = Incident::offered(changed).filter(|incident| !incident.is_possible(today));
+        let others =
+            Incident::offered(today).chain(new_ones).chain([Event::Crash { pods: 2 }.into(), two_down]);
+        // Scaling to one number removes more pods from the larger cluster, which is no cost of its size.
+        let is_fair = |incident: &Incident| {
+            today.ingesters == changed.ingesters || !matches!(incident.event, Event::Scale { .. })
+        };
+        for incident in others.filter(|incident| experiment.incidents != [*incident]).filter(is_fair) {
+            // Some need more pods than there are.
+            let plots = experiment.plot(&[incident]);
+            self.probes.extend(plots.map(|plots| Probe::new(experiment, vec![incident], plots, "")));
+        }
     }
 
     /// The runs to make next. It is empty once the study is done.

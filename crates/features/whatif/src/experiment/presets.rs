@@ -6,7 +6,7 @@ use ringside_cluster::shape::ClusterShape;
 use ringside_engine::base::text::capitalize;
 use ringside_engine::sim::SimulationError;
 use ringside_figure::block::FigureBlock;
-use ringside_figure::block::described::drop_lines;
+use ringside_figure::block::described::{drop_lines, to_shape};
 use ringside_figure::block::experiment::current_value;
 use ringside_survival::remedy::{Remedy, Wanted, list_completions};
 
@@ -145,12 +145,13 @@ impl Preset {
 
     /// `None` if it makes no sense there.
     pub(super) fn on_cluster(&self, facts: &ClusterFacts) -> Option<String> {
-        if self.premise.is_some_and(|(key, value)| current_value(facts, &key.replace('-', "_")) != value) {
+        let read = |key: &str| current_value(facts, to_shape(facts), &key.replace('-', "_"));
+        if self.premise.is_some_and(|(key, value)| read(key) != value) {
             return None;
         }
         let shape = ClusterShape::settle(facts).deployed();
         let block = format!("{}\n{}\n", cluster_lines(facts), self.write_lines(shape.ingesters));
-        let study = Study::new(&FigureBlock::parse(&block).ok()?).ok()?;
+        let study = Study::without_costs(&FigureBlock::parse(&block).ok()?).ok()?;
         (study.has_two_sides() && study.experiment.plots[0].left_out.is_empty()).then_some(block)
     }
 }

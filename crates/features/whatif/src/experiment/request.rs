@@ -1,6 +1,7 @@
 //! What `public/scripts/try.js` asks its workers.
 
 use std::collections::BTreeMap;
+use std::sync::LazyLock;
 
 use maud::{Markup, html};
 use ringside_cluster::facts::ClusterFacts;
@@ -27,6 +28,9 @@ const INVITATION: [&str; 2] = [
     "What do you want to try?",
     "Ringside runs the same events on your cluster with and without a change. Choose both above, or start with a question.",
 ];
+
+static EXAMPLE_CLUSTERS: LazyLock<Vec<Option<String>>> =
+    LazyLock::new(|| PRESETS.iter().map(|preset| normalize_cluster(&preset.on_example())).collect());
 
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase")]
@@ -96,7 +100,10 @@ impl Request {
                 if wants_cost { Depth::Cost } else { Depth::Headline },
                 &pictures,
             ),
-            Self::Run { block, job } => json!(study(&block, BTreeMap::new())?.run(&job)?),
+            Self::Run { block, job } => {
+                let prepare = if job.probe == 0 { Study::without_costs } else { Study::new };
+                json!(prepare(&FigureBlock::parse(&block)?)?.run(&job)?)
+            }
             Self::Paint { block, runs } => {
                 let picture = study(&block, runs)?.paint();
                 let (scene, size, title) = (&picture.scene, picture.size, &picture.title);
@@ -110,6 +117,11 @@ impl Request {
     }
 }
 
+/// Cluster lines that are equal for equal clusters.
+fn normalize_cluster(block: &str) -> Option<String> {
+    Some(cluster_lines(&read_cluster(&FigureBlock::parse(block).ok()?).ok()?))
+}
+
 fn open(mut text: String, preset: &str, own: Option<&ClusterFacts>) -> Value {
     if let Some(preset) = Preset::named(preset) {
         text = own.and_then(|facts| preset.on_cluster(facts)).unwrap_or_else(|| preset.on_example());
@@ -121,18 +133,15 @@ fn open(mut text: String, preset: &str, own: Option<&ClusterFacts>) -> Value {
     let block = draft.block.clone();
     let is_experiment = block.kind() == BlockKind::Experiment;
     let facts = read_cluster(&block);
-    let study = draft.finish().and_then(|block| is_experiment.then(|| Study::new(&block)).transpose());
+    let study =
+        draft.finish().and_then(|block| is_experiment.then(|| Study::without_costs(&block)).transpose());
     let refusal = study.as_ref().err().or(facts.as_ref().err()).map(ToString::to_string);
     let study = study.ok().flatten();
 
     let facts = facts.ok();
     let lines = facts.as_ref().map(cluster_lines);
-    let is_same = |block: String| {
-        FigureBlock::parse(&block).and_then(|block| read_cluster(&block)).ok().as_ref().map(cluster_lines)
-            == lines
-    };
-    let is_own = own.is_some_and(|own| is_same(cluster_lines(own)));
-    let is_example = !is_own && PRESETS.iter().any(|preset| is_same(preset.on_example()));
+    let is_own = own.is_some_and(|own| normalize_cluster(&cluster_lines(own)) == lines);
+    let is_example = !is_own && EXAMPLE_CLUSTERS.contains(&lines);
     let is_inviting = !is_experiment && refusal.is_none();
     let [headline, lead] = match &study {
         Some(study) => [study.headline(), study.lead()],

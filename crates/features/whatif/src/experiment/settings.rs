@@ -1,10 +1,9 @@
 //! What the page calls the settings that an experiment can change, and which values it suggests.
 
 use ringside_cluster::facts::spelling::parse_switch;
-use ringside_cluster::facts::{ClusterFacts, Mode, Named};
+use ringside_cluster::facts::{Mode, Named};
 use ringside_cluster::shape::ClusterShape;
 use ringside_cluster::shape::path::PathPod;
-use ringside_figure::block::experiment::current_value;
 
 /// They head the menu, in this order.
 pub(super) const USUAL: [&str; 14] = [
@@ -67,9 +66,8 @@ pub(super) fn list_choices(name: &str, current: &str) -> &'static [&'static str]
 }
 
 /// The value with which a setting starts once it is chosen. It is empty if none suggests itself.
-pub(super) fn suggest(name: &str, facts: &ClusterFacts, shape: ClusterShape) -> String {
-    let current = current_value(facts, name);
-    if let Some(other) = list_choices(name, &current).iter().find(|choice| **choice != current) {
+pub(super) fn suggest(name: &str, current: &str, shape: ClusterShape) -> String {
+    if let Some(other) = list_choices(name, current).iter().find(|choice| **choice != current) {
         return (*other).to_owned();
     }
     let either = |usual: &str, otherwise: &str| if current == usual { otherwise } else { usual }.to_owned();
