@@ -152,7 +152,7 @@ fn every_tunable_that_has_a_flag_is_among_those_settings() {
     let names: Vec<_> = others.into_iter().map(Tunable::name).collect();
     assert_eq!(
         names.join(" "),
-        "publish_not_ready_addresses persist_tokens distributor_surge querier_surge query_frontend_surge gateway_budget gateway_pinned"
+        "publish_not_ready_addresses persist_tokens distributor_surge querier_surge query_frontend_surge gateway_budget gateway_pinned gateway_recreate"
     );
 }
 

@@ -61,6 +61,7 @@ impl JudgedEvent {
             && self.outcome.unsimulated.is_none()
             && !depends_on_node
             && !evicts_more_than_upgrade(shape)
+            && !shape.recreates_gateways()
             && eviction_order(shape) == shape.strategy;
         is_same.then(|| {
             let drain = self.clone().evict_unsimulated_pods();
@@ -101,11 +102,18 @@ fn evicts_more_than_upgrade(shape: ClusterShape) -> bool {
 /// Replaces the cluster's only pod of this kind, and nothing else.
 pub fn restart_lone_pod(shape: ClusterShape, kind: PathPod) -> Result<ChangeRun, SimulationError> {
     let mode = if kind.target == Target::Read { Mode::SimpleScalable } else { Mode::Distributed };
-    // The ring has no part in it.
+    // Neither the ring nor a gateway has a part in it.
+    let shape = shape.with_recreated_gateways(false);
     let from = to_cluster(ClusterShape { replication_factor: 1, ..shape.resized(1, 1).in_mode(mode) });
     let mut to = from.clone();
     to.sets.iter_mut().filter(|set| set.group.target == kind.target).for_each(|set| set.revision += 1);
     Upgrade { from, to }.script().run()
+}
+
+/// Replaces all gateways at once, before ingesters whose own restart fails no request.
+pub fn recreate_gateways() -> Result<ChangeRun, SimulationError> {
+    let shape = ClusterShape { gateway_pods: Some(1), ..ClusterShape::replicated(3, 1, 3) };
+    Upgrade::restart(to_cluster(shape.with_recreated_gateways(true))).script().run()
 }
 
 /// The pods that are simulated, and stand for all.
@@ -143,7 +151,7 @@ impl Event {
     /// The script of its row, with this many of the cluster's ingesters.
     pub(crate) fn stage(self, shape: ClusterShape, ingesters: usize) -> ChangeScript {
         let mut cluster = to_cluster(ClusterShape { ingesters, ..self.restart_order(shape) });
-        // No other event touches the gateways, so their runs are the same with any number of them.
+        // Other runs are the same with any number of gateways.
         if matches!(self, Self::GatewayLoss | Self::Drain) {
             cluster.settings.gateways = shape.simulated_gateways();
         }

@@ -41,6 +41,9 @@ pub enum Awareness {
 /// As the chart lays it out, with one pod of each kind that requests pass.
 pub fn to_cluster(shape: ClusterShape) -> Cluster {
     let mut cluster = Release::new(shape).cluster(1);
+    if shape.recreates_gateways() {
+        cluster.settings.gateways = shape.simulated_gateways();
+    }
     // Of several query frontends, one always serves, so a run does without them.
     if cluster.settings.lone_frontend {
         let group = pod_group(Target::QueryFrontend, 1);

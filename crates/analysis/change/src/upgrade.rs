@@ -106,7 +106,7 @@ impl Upgrade {
         let [total, simulated] = [self, sample].map(|upgrade| upgrade.to.batches().len() as u32);
         if self.restarts_pods() && total > simulated && run.judge().awaits.is_none() {
             let stops_lone_pod = |set: &PodSet| self.to.settings.is_stopped_by_upgrade(set.group.target);
-            let has_lone_pod = self.to.sets.iter().any(stops_lone_pod);
+            let has_lone_pod = self.to.sets.iter().any(stops_lone_pod) || self.to.settings.recreates_gateways;
             for outcome in [&mut run.outcome, &mut run.first_tries, &mut run.misdirected] {
                 let mut once = outcome.failing.clone();
                 once.retain(|period| has_lone_pod && outcome.fails_only_at_start(period.what));

@@ -26,6 +26,7 @@ pub enum Remedy {
     DisruptionBudget,
     SecondGateway,
     GatewayBudget,
+    RollingGateways,
     /// Of each other kind that requests pass, and that has only one.
     SecondPods,
 }
@@ -51,7 +52,7 @@ pub struct Improvement {
 }
 
 impl Remedy {
-    pub const ALL: [Self; 11] = [
+    pub const ALL: [Self; 12] = [
         Self::Volumes,
         Self::ObjectStore,
         Self::LeaveMinio,
@@ -60,6 +61,7 @@ impl Remedy {
         Self::ThreeCopies,
         Self::DisruptionBudget,
         Self::SecondGateway,
+        Self::RollingGateways,
         Self::GatewayBudget,
         Self::SecondPods,
         Self::FlushOnShutdown,
@@ -85,6 +87,9 @@ impl Remedy {
             }
             Self::GatewayBudget if shape.simulated_gateways() == 2 && !shape.has_gateway_budget() => {
                 vec![(Tunable::GatewayBudget.name(), "on")]
+            }
+            Self::RollingGateways if shape.gateway_pods > Some(1) && shape.recreates_gateways() => {
+                vec![(Tunable::GatewayRecreate.name(), "off")]
             }
             Self::SecondPods => shape.lone_pods().map(|kind| (kind.setting, "2")).collect(),
             // Without a spare, the flush would add its time to the outage of every upgrade.
@@ -117,6 +122,9 @@ pub fn list_completions(now: ClusterShape, after: ClusterShape) -> Vec<(&'static
     }
     if now.has_gateway_budget() != after.has_gateway_budget() {
         settings.push((Tunable::GatewayBudget.name(), after.has_gateway_budget().name().to_owned()));
+    }
+    if now.recreates_gateways() && !after.recreates_gateways() {
+        settings.push((Tunable::GatewayRecreate.name(), "off".to_owned()));
     }
     if now.budget() != after.budget() {
         settings.push(("disruption_budget", after.budget().name().to_owned()));

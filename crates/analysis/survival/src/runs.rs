@@ -72,12 +72,19 @@ pub fn judge_alike(event: Event, shape: ClusterShape) -> Result<JudgedEvent, Sim
 }
 
 /// Only an upgrade follows the strategy, and only a drain the budget. The gateways only matter if they are lost or all
-/// evicted. No other event shuts down a running ingester.
+/// stopped. No other event shuts down a running ingester.
 fn without_irrelevant(event: Event, mut shape: ClusterShape) -> ClusterShape {
     if event != Event::Upgrade {
         shape.strategy = Strategy::Rolling;
+        shape = shape.with_recreated_gateways(false);
     }
-    if event != Event::GatewayLoss && !(event == Event::Drain && does_drain_stop_gateways(shape)) {
+    let stops_gateways = match event {
+        Event::GatewayLoss => true,
+        Event::Drain => does_drain_stop_gateways(shape),
+        Event::Upgrade => shape.recreates_gateways(),
+        _ => false,
+    };
+    if !stops_gateways {
         shape.gateway_pods = None;
         shape = shape.with_gateway_budget(true);
     }
@@ -104,7 +111,7 @@ mod tests {
             "ingesters=1&replication_factor=1&mode=single-binary&volumes=off",
             "ingesters=3&mode=simple-scalable&volumes=off",
             "ingesters=3&mode=simple-scalable&volumes=on&unready_pods=on&backend=1&gateway=2",
-            "ingesters=3&mode=simple-scalable&volumes=on&read=1&querier_surge=on&gateway=1",
+            "ingesters=3&mode=simple-scalable&volumes=on&read=1&querier_surge=on&gateway=1&gateway_recreate=on",
             "ingesters=3&mode=distributed&volumes=on&distributor=1&querier=1",
             "ingesters=3&zones=3&mode=distributed&volumes=on&how=zone-after-zone",
             "ingesters=6&zones=3&mode=distributed&volumes=off&how=zone-after-zone",

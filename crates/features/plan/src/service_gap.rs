@@ -4,13 +4,20 @@ use std::time::Duration;
 
 use ringside_engine::sim::experiment::rolling_update::{FailurePeriod, RequestKind};
 
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum GapCause {
+    OnlyPodStops,
+    AllGatewaysStop,
+    /// The Service also sends requests to pods that aren't ready.
+    UnreadyPods,
+}
+
 /// The requests that fail because the pods of one component don't accept them.
 #[derive(Debug, Clone, PartialEq)]
 pub(crate) struct ServiceGap {
     /// The chart's name for the component, such as `queryFrontend`.
     pub(crate) component: &'static str,
-    /// Whether its only pod stops. Otherwise its Service also sends requests to pods that aren't ready.
-    pub(crate) is_only_pod: bool,
+    pub(crate) cause: GapCause,
     pub(crate) periods: Vec<FailurePeriod>,
     /// Whether a restart of today's cluster costs as much.
     pub(crate) is_usual: bool,

@@ -1,11 +1,12 @@
 //! Reads what keeps the pods before the ring available: their least number, their update strategy and their budget.
 
 use ringside_cluster::facts::{ClusterFacts, DisruptionBudget, Fact, Mode};
-use ringside_cluster::shape::path::PathPod;
+use ringside_cluster::shape::path::{GatewayFacts, PathPod};
 use ringside_cluster::version::Version;
 use ringside_engine::sim::Target;
 
 use super::lookup::{Deployer, Reader};
+use crate::manifests::workload::count_unavailable;
 use crate::pod_spec::{requires_one_node, selects_one_node};
 use crate::release::documents::Cursor;
 
@@ -26,7 +27,11 @@ impl Reader<'_> {
         facts.describe_surges(&|kind| self.surges(kind));
 
         let gateways = facts.gateway_pods.assumed().unwrap_or_default();
-        facts.describe_gateways(self.has_gateway_budget(gateways), self.pins_gateways());
+        facts.describe_gateways(GatewayFacts {
+            has_budget: self.has_gateway_budget(gateways),
+            is_pinned: self.pins_gateways(),
+            stop_together: self.stops_all_gateways(gateways),
+        });
     }
 
     fn filled_text(self, key: &str) -> Option<String> {
@@ -62,6 +67,15 @@ impl Reader<'_> {
         self.switch("gateway.podDisruptionBudget.enabled", true).is_ok_and(|it| it.value)
             && DisruptionBudget::of(pods, max.as_deref(), min.as_deref())
                 .is_some_and(|it| it != DisruptionBudget::Loose)
+    }
+
+    fn stops_all_gateways(self, pods: usize) -> bool {
+        let [kind, max_unavailable, max_surge] =
+            ["type", "rollingUpdate.maxUnavailable", "rollingUpdate.maxSurge"]
+                .map(|key| self.filled_text(&format!("gateway.deploymentStrategy.{key}")));
+
+        kind.as_deref() == Some("Recreate")
+            || count_unavailable(max_unavailable.as_deref(), max_surge.as_deref(), pods) >= pods
     }
 
     fn pins_gateways(self) -> bool {

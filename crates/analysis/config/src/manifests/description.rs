@@ -6,6 +6,7 @@ use ringside_cluster::facts::{
     FindingWords, InstallMethod, Mode, Newer, OTHER_TARGETS, Outline, OutlineInstaller, Reason, Recovery,
     ResourceNames, StoppingFinding, Update, probe_limit_secs,
 };
+use ringside_cluster::shape::path::GatewayFacts;
 use ringside_cluster::version::Version;
 use ringside_engine::sim::Target;
 use serde_json::json;
@@ -213,8 +214,11 @@ impl Installation {
 
         if let Some(gateway) = proxies(self).into_iter().min_by_key(|proxy| proxy.pod_count()) {
             let budget = self.disruption_budget(gateway, gateway.pod_count()).known();
-            let has_budget = budget.is_some_and(|budget| budget != DisruptionBudget::Loose);
-            facts.describe_gateways(has_budget, self.volumes(gateway).node_name().is_some());
+            facts.describe_gateways(GatewayFacts {
+                has_budget: budget.is_some_and(|budget| budget != DisruptionBudget::Loose),
+                is_pinned: self.volumes(gateway).node_name().is_some(),
+                stop_together: gateway.down_at_once() == gateway.pod_count(),
+            });
         }
     }
 

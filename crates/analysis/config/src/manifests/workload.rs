@@ -103,7 +103,7 @@ impl Workload {
         }
         let count = workload.pod_count();
         workload.strategy = UpdateStrategy::read(&id.kind, strategy, count);
-        let batch = object.at("metadata.annotations.rollout-max-unavailable");
+        let batch = object.text_at("metadata.annotations.rollout-max-unavailable");
         workload.operator_batch = is_in_rollout_group.then(|| pods_of(batch, count).unwrap_or(1).max(1));
         workload
     }
@@ -165,28 +165,39 @@ impl Workload {
 
 impl UpdateStrategy {
     fn read(kind: &str, strategy: &Node, pod_count: usize) -> Self {
-        let max_unavailable = pods_of(strategy.at("rollingUpdate.maxUnavailable"), pod_count);
         match (strategy.text_at("type"), kind) {
             ("OnDelete", _) => Self::OnDelete,
             ("Recreate", _) => Self::Recreate,
             (_, "Deployment") => {
-                let has_no_surge = matches!(strategy.text_at("rollingUpdate.maxSurge"), "0" | "0%");
-                let at_once = max_unavailable.unwrap_or(pod_count / 4).max(usize::from(has_no_surge));
+                let limit = |name| strategy.get("rollingUpdate").get(name).text();
+                let at_once = count_unavailable(limit("maxUnavailable"), limit("maxSurge"), pod_count);
                 Self::Rolling { at_once, partition: 0 }
             }
             _ => Self::Rolling {
-                at_once: max_unavailable.unwrap_or(1).max(1),
+                at_once: pods_of(strategy.text_at("rollingUpdate.maxUnavailable"), pod_count)
+                    .unwrap_or(1)
+                    .max(1),
                 partition: strategy.at("rollingUpdate.partition").count().unwrap_or(0),
             },
         }
     }
 }
 
+/// How many of a Deployment's pods a rolling update stops before any successor is Ready.
+pub(crate) fn count_unavailable(
+    max_unavailable: Option<&str>,
+    max_surge: Option<&str>,
+    pods: usize,
+) -> usize {
+    let has_no_surge = matches!(max_surge, Some("0" | "0%"));
+    max_unavailable.and_then(|limit| pods_of(limit, pods)).unwrap_or(pods / 4).max(usize::from(has_no_surge))
+}
+
 /// A number of pods, or a percentage of `total`, which Kubernetes rounds down.
-fn pods_of(node: &Node, total: usize) -> Option<usize> {
-    match node.text()?.strip_suffix('%') {
+fn pods_of(limit: &str, total: usize) -> Option<usize> {
+    match limit.strip_suffix('%') {
         Some(percent) => Some(total.saturating_mul(percent.parse().ok()?) / 100),
-        None => node.count(),
+        None => limit.parse().ok(),
     }
 }
 

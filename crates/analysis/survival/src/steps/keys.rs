@@ -70,6 +70,9 @@ pub(crate) fn spare_edits(before: Release, after: Release) -> Vec<ValueEdit> {
     {
         edits.push(ValueEdit::set(GATEWAY_BUDGET_KEY, 1));
     }
+    if before.shape.recreates_gateways() != shape.recreates_gateways() {
+        edits.extend(gateway_strategy_edits(shape));
+    }
     for kind in PathPod::ALL {
         let Some(count) = shape.count_of(kind).filter(|count| before.shape.count_of(kind) != Some(*count))
         else {
@@ -95,6 +98,19 @@ pub(crate) fn spare_edits(before: Release, after: Release) -> Vec<ValueEdit> {
     };
     edits.push(ValueEdit::set(format!("{section}.maxUnavailable"), max_unavailable));
     edits
+}
+
+/// The chart keeps gateways on separate nodes, so an extra pod may find no node, and the update would hang.
+fn gateway_strategy_edits(shape: ClusterShape) -> Vec<ValueEdit> {
+    let key = |field| format!("gateway.deploymentStrategy.{field}");
+    if shape.recreates_gateways() {
+        return vec![ValueEdit::set(key("type"), "Recreate")];
+    }
+    vec![
+        ValueEdit::set(key("type"), "RollingUpdate"),
+        ValueEdit::set(key("rollingUpdate.maxSurge"), 0),
+        ValueEdit::set(key("rollingUpdate.maxUnavailable"), 1),
+    ]
 }
 
 /// Helm replaces a list as a whole, and the reader's flags aren't known, so these can't be among `changed_values`.

@@ -321,6 +321,7 @@ impl ClusterFacts {
 
         let mut cluster = self.clone();
         cluster.put(name, fact);
+        cluster.tuning.put(name, value);
         cluster
     }
 

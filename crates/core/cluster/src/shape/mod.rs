@@ -271,7 +271,7 @@ impl ClusterShape {
             }
         }
         if before.gateway_pods == Some(1) && self.gateway_pods > Some(1) {
-            self = self.with_gateway_budget(true);
+            self = self.with_gateway_budget(true).with_recreated_gateways(false);
         }
         // With a volume, every restart has a WAL to replay.
         if self.has_volumes() && !before.has_volumes() && self.kills_replay() {

@@ -50,16 +50,25 @@ const fn gives_gateways_a_budget(chart: Option<Chart>) -> bool {
     !matches!(chart, Some(Chart::Community | Chart::OlderCommunity))
 }
 
+/// What files say about the gateways.
+#[derive(Debug, Clone, Copy)]
+pub struct GatewayFacts {
+    pub has_budget: bool,
+    pub is_pinned: bool,
+    pub stop_together: bool,
+}
+
 impl ClusterFacts {
     /// Only keeps what can matter, and what the chart doesn't imply.
-    pub fn describe_gateways(&mut self, has_budget: bool, is_pinned: bool) {
+    pub fn describe_gateways(&mut self, gateways: GatewayFacts) {
         if self.gateway_pods.assumed() > Some(1)
-            && has_budget != gives_gateways_a_budget(self.chart.assumed())
+            && gateways.has_budget != gives_gateways_a_budget(self.chart.assumed())
         {
-            self.tuning.set(Tunable::GatewayBudget, Tuned::switch(has_budget));
+            self.tuning.set(Tunable::GatewayBudget, Tuned::switch(gateways.has_budget));
         }
         if self.gateway_pods.assumed() > Some(0) {
-            self.tuning.set(Tunable::GatewayPinned, Tuned::switch(is_pinned));
+            self.tuning.set(Tunable::GatewayPinned, Tuned::switch(gateways.is_pinned));
+            self.tuning.set(Tunable::GatewayRecreate, Tuned::switch(gateways.stop_together));
         }
     }
 
@@ -100,11 +109,22 @@ impl ClusterShape {
         self
     }
 
-    /// With the pods before the ring and the disruption budgets of `other`.
+    /// Whether an upgrade stops all gateways before it starts new ones.
+    pub fn recreates_gateways(self) -> bool {
+        self.simulated_gateways() > 0 && self.tuning.is_on(Tunable::GatewayRecreate)
+    }
+
+    pub fn with_recreated_gateways(mut self, are_recreated: bool) -> Self {
+        self.tuning.set(Tunable::GatewayRecreate, Tuned::switch(are_recreated));
+        self
+    }
+
+    /// With the pods before the ring, the gateways' strategy and the disruption budgets of `other`.
     pub fn with_spares_of(self, other: Self) -> Self {
         let Self { gateway_pods, given_budget, other_pods, .. } = other;
         Self { gateway_pods, given_budget, other_pods, ..self }
             .with_gateway_budget(other.has_gateway_budget())
+            .with_recreated_gateways(other.tuning.is_on(Tunable::GatewayRecreate))
     }
 
     pub fn count_of(self, kind: PathPod) -> Option<u16> {

@@ -66,6 +66,7 @@ impl ClusterShape {
                 frontend: self.tuning.is_on(Tunable::FrontendSurge),
             },
             gateways_lack_budget: self.simulated_gateways() > 1 && !self.has_gateway_budget(),
+            recreates_gateways: self.recreates_gateways(),
             omission: self.has_unread_values.then_some(Omission::UnreadValues),
             ..RunSettings::default()
         }

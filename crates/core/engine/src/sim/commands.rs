@@ -263,13 +263,13 @@ impl Simulation {
             })?,
             Command::Rollout { group } => {
                 let group = self.find_group(group)?;
-                self.begin_pending_drain();
+                self.stop_other_pods();
                 self.start_rolling_update(group);
             }
             Command::OperatorRollout { groups, max_unavailable } => {
                 let groups = groups.iter().map(|group| self.find_group(group));
                 let groups = groups.collect::<Result<Vec<_>, _>>()?;
-                self.begin_pending_drain();
+                self.stop_other_pods();
                 self.start_operator_rollout(&groups, *max_unavailable);
             }
             Command::Scale { group, count } => {

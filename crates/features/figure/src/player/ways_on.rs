@@ -7,7 +7,7 @@ use crate::block::described::to_query_string;
 use crate::block::reset::DEFAULT;
 
 /// The settings that the page of the steps can change. A test in `whatif` holds them to that page.
-pub const COMPARABLE_SETTINGS: [&str; 16] = [
+pub const COMPARABLE_SETTINGS: [&str; 17] = [
     "ingesters",
     "zones",
     "replication_factor",
@@ -24,6 +24,7 @@ pub const COMPARABLE_SETTINGS: [&str; 16] = [
     "distributor",
     "querier",
     "query_frontend",
+    "gateway_recreate",
 ];
 
 /// Both are query strings.

@@ -10,7 +10,7 @@ use ringside_engine::sim::experiment::rolling_update::RequestKind;
 
 use crate::comparison::{ClusterComparison, SimulatedUpgrade};
 use crate::impact::format::describe_share;
-use crate::service_gap::ServiceGap;
+use crate::service_gap::{GapCause, ServiceGap};
 
 /// The requests that fail in `gaps` and for how long, such as `all pushes and queries for 7 seconds`. Gaps of
 /// several components happen at the same time, so the longest one counts.
@@ -29,7 +29,7 @@ pub(crate) fn describe_gaps(gaps: &[ServiceGap], style: DurationStyle) -> Option
 
 /// Sentences that say why requests fail in `gaps`, and how to avoid it.
 pub(crate) fn explain_gaps(gaps: &[ServiceGap]) -> String {
-    let single_pods = gaps.iter().filter(|gap| gap.is_only_pod);
+    let single_pods = gaps.iter().filter(|gap| gap.cause == GapCause::OnlyPodStops);
     let single_pods: Vec<_> = single_pods.map(|gap| gap.component).collect();
     let only_pod_note = match single_pods[..] {
         [] => String::new(),
@@ -41,13 +41,18 @@ pub(crate) fn explain_gaps(gaps: &[ServiceGap]) -> String {
             format_list(&single_pods)
         ),
     };
-    let unready_note = if gaps.iter().any(|gap| !gap.is_only_pod) {
+    let unready_note = if gaps.iter().any(|gap| gap.cause == GapCause::UnreadyPods) {
         "The Service also sends requests to a pod that is stopping or starting. From chart 18.10 on, \
          singleBinary.service.publishNotReadyAddresses: false prevents that."
     } else {
         ""
     };
-    join_sentences([unready_note, &*only_pod_note])
+    let gateway_note = if gaps.iter().any(|gap| gap.cause == GapCause::AllGatewaysStop) {
+        "Every gateway stops before a new one runs. Run at least 2, and update one at a time."
+    } else {
+        ""
+    };
+    join_sentences([unready_note, &*only_pod_note, gateway_note])
 }
 
 /// A clause for a rollout in which nothing fails in the ring. Requests may still fail before they reach it.

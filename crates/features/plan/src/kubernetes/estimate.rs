@@ -29,6 +29,7 @@ impl Transition {
             hazards,
             updated_sets: cluster.stateful_sets().map(|set| set.name.clone()).collect(),
             restarted_targets: Target::ALL.into(),
+            restarts_gateways: true,
             ..Self::default()
         }
     }
@@ -69,6 +70,10 @@ impl Transition {
             changes,
             updated_sets: lasting,
             restarted_targets: Target::ALL.into_iter().filter(restarts).collect(),
+            restarts_gateways: is_upgrade
+                || effects
+                    .iter()
+                    .any(|(key, effect)| key.starts_with("gateway.") && *effect > Effect::Nothing),
             restarts_any_pod: effects.iter().any(|(_, effect)| *effect > Effect::Nothing),
             replaces_ingesters,
             hazards: hazards.into_iter().flatten().collect(),

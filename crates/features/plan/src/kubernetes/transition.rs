@@ -60,6 +60,7 @@ pub(crate) struct Transition {
     pub(crate) updated_sets: BTreeSet<String>,
     /// The targets of all workloads whose pods restart.
     pub(crate) restarted_targets: BTreeSet<Target>,
+    pub(crate) restarts_gateways: bool,
     /// Whether any pod restarts, of Loki or not.
     pub(crate) restarts_any_pod: bool,
     /// Whether none of the ingesters' workloads stays.
@@ -121,6 +122,7 @@ impl Transition {
             changes,
             updated_sets: sides.updated_ingesters().map(|(set, _)| set.id.safe_name().to_owned()).collect(),
             restarted_targets: restarted().filter_map(Workload::main_target).collect(),
+            restarts_gateways: proxies(new).iter().any(|proxy| restarted().any(|pods| pods.id == proxy.id)),
             restarts_any_pod: restarted().next().is_some(),
             replaces_ingesters: old.has(Target::has_ingester) && sides.lasting_ingesters().next().is_none(),
             held_back: held_back.into_iter().map(|(_, after)| after.id.clone()).collect(),

@@ -1,6 +1,6 @@
 //! Names the pods that are to blame for the requests that fail before they reach the ring. Runs say for how long.
 
-use ringside_change::judge::restart_lone_pod;
+use ringside_change::judge::{recreate_gateways, restart_lone_pod};
 use ringside_change::outcome::{EventOutcome, RequestLevel, RequestOutcome};
 use ringside_cluster::shape::ClusterShape;
 use ringside_cluster::shape::path::PathPod;
@@ -11,7 +11,7 @@ use ringside_engine::sim::experiment::rolling_update::{FailurePeriod, RequestKin
 
 use super::RolloutStrategy;
 use crate::comparison::ClusterComparison;
-use crate::service_gap::ServiceGap;
+use crate::service_gap::{GapCause, ServiceGap};
 
 /// A component before and after the upgrade.
 type Pair<'a> = (&'a ServingComponent, &'a ServingComponent);
@@ -25,13 +25,13 @@ impl ClusterComparison {
 
     pub(crate) fn outcome_with_lone_pods(&self) -> Option<EventOutcome> {
         let mut outcome = self.simulation.as_ref()?.verdict;
-        for gap in self.gaps().iter().filter(|gap| gap.is_only_pod) {
-            let kind = gap.periods[0].what;
-            let failing_seconds = gap.duration(kind).as_secs();
-            let requests =
-                if kind == RequestKind::Pushes { &mut outcome.pushes } else { &mut outcome.queries };
-            if !requests.has_failures() {
-                *requests = RequestOutcome { level: RequestLevel::Fail, failing_seconds, until: None };
+        for gap in self.gaps().iter().filter(|gap| gap.cause != GapCause::UnreadyPods) {
+            let EventOutcome { pushes, queries, .. } = &mut outcome;
+            for (requests, kind) in [(pushes, RequestKind::Pushes), (queries, RequestKind::Queries)] {
+                let failing_seconds = gap.duration(kind).as_secs();
+                if failing_seconds > 0 && !requests.has_failures() {
+                    *requests = RequestOutcome { level: RequestLevel::Fail, failing_seconds, until: None };
+                }
             }
         }
         Some(outcome)
@@ -95,12 +95,24 @@ impl ClusterComparison {
             let is_usual = stops_only_pod(self.current().shape, kind.target);
             (!periods.is_empty()).then_some(ServiceGap {
                 component: after.name,
-                is_only_pod: true,
+                cause: GapCause::OnlyPodStops,
                 periods,
                 is_usual,
             })
         };
-        self.lasting_components().filter_map(to_gap).collect()
+        self.lasting_components().filter_map(to_gap).chain(self.find_gateway_gap()).collect()
+    }
+
+    fn find_gateway_gap(&self) -> Option<ServiceGap> {
+        if !self.transition.restarts_gateways || !self.new.shape.recreates_gateways() {
+            return None;
+        }
+        Some(ServiceGap {
+            component: "gateway",
+            cause: GapCause::AllGatewaysStop,
+            periods: recreate_gateways().ok()?.outcome.failing,
+            is_usual: self.current().shape.recreates_gateways(),
+        })
     }
 
     fn find_unready_pod_gap(&self, (before, after): Pair<'_>) -> Option<ServiceGap> {
@@ -124,7 +136,7 @@ impl ClusterComparison {
         let is_usual = before.gets_requests_while_unready && old_count <= new_count + 1;
         (share > 0.0 && !periods.is_empty()).then_some(ServiceGap {
             component: after.name,
-            is_only_pod: false,
+            cause: GapCause::UnreadyPods,
             periods,
             is_usual,
         })

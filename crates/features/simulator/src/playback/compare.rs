@@ -119,6 +119,7 @@ fn list_run_settings(settings: RunSettings) -> [String; 11] {
         surges: _,
         gateways: _,
         gateways_lack_budget: _,
+        recreates_gateways: _,
         omission: _,
     } = settings;
     [

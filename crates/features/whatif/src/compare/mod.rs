@@ -59,7 +59,7 @@ const INGESTERS: Parameter =
     Parameter::new("ingesters", "Ingesters", AllowedValues::Number(1, MAX_INGESTERS), "6");
 
 /// Settings of After for which the page has no field.
-pub(crate) const SPARES: [&str; 7] = [
+pub(crate) const SPARES: [&str; 8] = [
     "after_gateway",
     "after_disruption_budget",
     "after_gateway_budget",
@@ -67,6 +67,7 @@ pub(crate) const SPARES: [&str; 7] = [
     "after_distributor",
     "after_querier",
     "after_query_frontend",
+    "after_gateway_recreate",
 ];
 
 /// The same parameter for the second cluster. If it is empty, that has the value of the first.
@@ -114,6 +115,7 @@ pub(super) static COMPARE: Question = Question {
         Parameter::new(SPARES[4], "Distributors", AllowedValues::Number(1, 100), ""),
         Parameter::new(SPARES[5], "Queriers", AllowedValues::Number(1, 100), ""),
         Parameter::new(SPARES[6], "Query frontends", AllowedValues::Number(1, 100), ""),
+        Parameter::new(SPARES[7], "Gateways stop together", AllowedValues::OneOf(&["on", "off"]), ""),
     ],
     runs: 0,
     supplement: |_| Supplement::default(),

@@ -557,6 +557,11 @@ fn describe_upgrade(purpose: Purpose, before: Release, after: Release) -> String
                     (old, new) if old.has_gateway_budget() != new.has_gateway_budget() => gateway_budget,
                     _ => "",
                 },
+                if before.shape.recreates_gateways() && !after.shape.recreates_gateways() {
+                    "Requests fail if an upgrade stops all gateways at once."
+                } else {
+                    ""
+                },
                 if after.shape.lone_pods().count() < before.shape.lone_pods().count() {
                     lone_pod
                 } else {

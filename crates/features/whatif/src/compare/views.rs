@@ -62,6 +62,8 @@ pub(super) fn change(now: &WhatIfQuery, after: &WhatIfQuery, comparison: &Compar
     ]);
     changes
         .push(("Budget for the gateways", shapes.map(|shape| capitalize(shape.has_gateway_budget().name()))));
+    changes
+        .push(("Gateways stop together", shapes.map(|shape| capitalize(shape.recreates_gateways().name()))));
     for kind in PathPod::ALL {
         changes
             .push((kind.component, shapes.map(|shape| shape.count_of(kind).unwrap_or_default().to_string())));

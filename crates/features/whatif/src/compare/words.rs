@@ -186,6 +186,9 @@ impl Comparison {
             (_, Trend::Same, _) if now.gateway_pods > Some(1) && after.gateway_pods == Some(1) => {
                 "requests fail if the only gateway pod is lost".into()
             }
+            (_, Trend::Same, _) if now.recreates_gateways() && !after.recreates_gateways() => {
+                "upgrades replace one gateway at a time".into()
+            }
             (_, Trend::Same, _) if !now.has_gateway_budget() && after.has_gateway_budget() => {
                 "drains evict one gateway at a time".into()
             }

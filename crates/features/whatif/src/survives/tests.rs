@@ -456,3 +456,58 @@ fn the_flush_is_offered_for_volumes_once_no_outage_is_left_to_prevent() {
     assert_eq!(remedies(1), [Remedy::SecondGateway, Remedy::FlushOnShutdown]);
     assert_eq!(remedies(2), [Remedy::FlushOnShutdown]);
 }
+
+#[test]
+fn recreated_gateways_fail_requests_in_an_upgrade_until_they_update_one_at_a_time() {
+    let cluster =
+        "mode=simple-scalable&storage=object-store&volumes=on&flush_on_shutdown=on&unready_pods=off";
+    for (gateways, remedy) in [(1, Remedy::SecondGateway), (2, Remedy::RollingGateways)] {
+        let settings = format!("{cluster}&gateway={gateways}&gateway_recreate=on");
+        let improvement = report(&settings).recommendation.unwrap().unwrap();
+
+        assert_eq!(outcome(&settings, Event::Upgrade).pushes.failing_seconds, 20);
+        assert_eq!(improvement.remedy, remedy);
+        assert!(!Event::Upgrade.judge(improvement.after).unwrap().outcome.has_failures());
+    }
+}
+
+#[test]
+fn old_chunks_on_a_claim_are_not_said_to_be_lost_in_each_upgrade() {
+    let values = "
+deploymentMode: SingleBinary
+singleBinary:
+  replicas: 1
+  persistence: {enabled: false}
+  extraVolumes: [{name: chunks, persistentVolumeClaim: {claimName: chunks}}]
+  extraVolumeMounts: [{name: chunks, mountPath: /var/loki/chunks}]
+read: {replicas: 0}
+write: {replicas: 0}
+backend: {replicas: 0}
+loki:
+  commonConfig: {replication_factor: 1}
+  storage: {type: s3, bucketNames: {chunks: chunks, ruler: ruler}}
+  storage_config: {filesystem: {directory: /var/loki/chunks}}
+  schemaConfig:
+    configs:
+      - {from: '2024-01-01', store: tsdb, object_store: filesystem, schema: v13, index: {prefix: a_, period: 24h}}
+      - {from: '2025-01-01', store: tsdb, object_store: s3, schema: v13, index: {prefix: b_, period: 24h}}
+";
+    let lines_in_upgrade = |values: &str| {
+        let rows = table_of(&[("values.yaml", values)]).table.rows.clone();
+        rows[0].iter().flatten().map(|outcome| outcome.lines).max().unwrap()
+    };
+
+    assert!(lines_in_upgrade(values) < LineOutcome::AllLost);
+    assert_eq!(
+        lines_in_upgrade(&values.replace("mountPath: /var/loki/chunks", "mountPath: /other")),
+        LineOutcome::AllLost
+    );
+}
+
+#[test]
+fn two_gateways_without_a_budget_are_advised_to_get_one() {
+    let settings = "mode=simple-scalable&storage=object-store&volumes=on&flush_on_shutdown=on&unready_pods=off\
+        &gateway=2&gateway_budget=off";
+
+    assert_eq!(report(settings).recommendation.unwrap().unwrap().remedy, Remedy::GatewayBudget);
+}

@@ -141,6 +141,7 @@ fn give_reason(verdict: Verdict, shape: ClusterShape, outcomes: Outcomes) -> Str
             "An upgrade stops your only {} before the new one starts.",
             name_pods(shape.pods_stopped_by_upgrade())
         ),
+        Verdict::UpgradeFailsRequests if shape.recreates_gateways() => super::words::RECREATED_GATEWAYS,
         Verdict::GatewayFailsRequests
             if let [.., Some(gateway_loss)] = outcomes
                 && shape.are_gateways_pinned() =>

@@ -122,6 +122,8 @@ pub(crate) fn name_pods(kinds: impl Iterator<Item = PathPod>) -> String {
     format_list(&kinds.map(|kind| kind.noun).collect::<Vec<_>>())
 }
 
+pub(crate) const RECREATED_GATEWAYS: &str = "An upgrade stops every gateway before it starts a new one.";
+
 /// What an upgrade or a drain does to the pods before the ring, if that leaves a gap.
 fn explain_path(event: Event, shape: ClusterShape) -> String {
     let mut stopped = Vec::new();
@@ -140,8 +142,10 @@ fn explain_path(event: Event, shape: ClusterShape) -> String {
     };
     let lacks_budget =
         event == Event::Drain && shape.simulated_gateways() > 1 && does_drain_stop_gateways(shape);
+    let recreates_gateways = event == Event::Upgrade && shape.recreates_gateways();
     join_sentences([
         &*lone,
+        if recreates_gateways { RECREATED_GATEWAYS } else { "" },
         if lacks_budget { "No budget keeps both gateways from being evicted at once." } else { "" },
     ])
 }
@@ -313,6 +317,7 @@ impl Recommendation {
             Remedy::DisruptionBudget => "Add a disruption budget".into(),
             Remedy::SecondGateway => "Run a second gateway pod".into(),
             Remedy::GatewayBudget => "Give the gateways a disruption budget".into(),
+            Remedy::RollingGateways => "Update one gateway at a time".into(),
             Remedy::SecondPods => format!("Run a second {}", name_pods(self.now.lone_pods())),
             Remedy::Volumes
                 if self.now.platform == InstallMethod::Manifests
@@ -370,6 +375,15 @@ impl Recommendation {
             }
             Remedy::LeaveMinio => {
                 "You need a bucket, and you have to keep both stores until the old logs have expired. The guide is written for Helm."
+            }
+            Remedy::SecondGateway if self.now.recreates_gateways() => {
+                "The two pods need different nodes, and a strategy that updates one at a time. The steps have the settings. Loki doesn’t restart."
+            }
+            Remedy::RollingGateways if is_helm => {
+                "Set `gateway.deploymentStrategy` to `{type: RollingUpdate, rollingUpdate: {maxSurge: 0, maxUnavailable: 1}}` in your Helm values. No pod restarts."
+            }
+            Remedy::RollingGateways => {
+                "Give the gateway’s Deployment the strategy `RollingUpdate`, with `maxSurge: 0` and `maxUnavailable: 1`. No pod restarts."
             }
             Remedy::SecondGateway if is_helm => &format!(
                 "Set {} in your Helm values. The chart puts the two pods on different nodes. Loki doesn’t restart.",

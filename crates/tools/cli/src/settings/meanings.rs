@@ -33,6 +33,7 @@ pub(super) const GROUPS: &[Group] = &[
                 "Whether a disruption budget keeps a drain from evicting two gateways at once.",
             ),
             ("gateway_pinned", "Whether all gateways run on one node."),
+            ("gateway_recreate", "Whether an upgrade stops all gateways before it starts new ones."),
             (
                 "distributor_surge",
                 "Whether an upgrade keeps a lone distributor until its successor is Ready.",

@@ -124,6 +124,7 @@ impl Tuning {
     pub fn of_run(options: &Options, settings: RunSettings) -> Self {
         let mut fields = Fields::new(options.clone());
         (fields.index, fields.surges) = (settings.index, settings.surges);
+        fields.recreates_gateways = settings.recreates_gateways;
         // A single process has no frontend that could try again.
         if options.groups.iter().map(|group| group.count).sum::<usize>() > 1 {
             fields.query_tries = settings.query_tries;
@@ -148,6 +149,15 @@ impl Tuning {
             Tuned::Usual => true,
         };
         self.values[setting as usize] = if says_nothing { Tuned::Usual } else { value };
+    }
+
+    /// It ignores other names, and what isn't a value of that setting.
+    pub(crate) fn put(&mut self, name: &str, text: &str) {
+        if let Some(&setting) = Tunable::ALL.iter().find(|setting| setting.name() == name)
+            && let Ok(value) = setting.parse(text)
+        {
+            self.set(setting, value);
+        }
     }
 
     /// Takes from `other` what this one leaves to a default.

@@ -38,6 +38,7 @@ pub(super) struct Fields {
     pub(super) surges: Surges,
     has_gateway_budget: bool,
     are_gateways_pinned: bool,
+    pub(super) recreates_gateways: bool,
 }
 
 impl Fields {
@@ -49,6 +50,7 @@ impl Fields {
             surges: Surges::default(),
             has_gateway_budget: true,
             are_gateways_pinned: false,
+            recreates_gateways: false,
         }
     }
 }
@@ -158,6 +160,7 @@ tunables! {
     FrontendSurge "query_frontend_surge", "queryFrontend.strategy", Switch, SWITCH => surges.frontend;
     GatewayBudget "gateway_budget", "gateway.podDisruptionBudget", Switch, SWITCH => has_gateway_budget;
     GatewayPinned "gateway_pinned", "gateway.nodeSelector", Switch, SWITCH => are_gateways_pinned;
+    GatewayRecreate "gateway_recreate", "gateway.deploymentStrategy", Switch, SWITCH => recreates_gateways;
 }
 
 impl Tunable {

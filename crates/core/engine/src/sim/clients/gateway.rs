@@ -25,15 +25,15 @@ impl Simulation {
     /// The state of each gateway pod. There are none if clients reach Loki directly.
     pub fn gateways(&self) -> impl Iterator<Item = GatewayState> + Clone {
         let pause = self.world.options.deployment.replacement.0 + READINESS_DELAY;
-        let evicted_at = self.world.faults.gateways_evicted_at;
-        let are_evicted = evicted_at.is_some_and(|at| self.time_with_skips() < at + pause);
+        let stopped_at = self.world.faults.gateways_stopped_at;
+        let are_stopped = stopped_at.is_some_and(|at| self.time_with_skips() < at + pause);
 
         (0..self.world.settings.gateways).map(move |index| {
             let lost_at = self.world.faults.lost_gateways.get(&index);
             match lost_at.map(|at| self.time_with_skips().saturating_sub(*at)) {
                 Some(age) if age < NODE_GRACE => GatewayState::Silent,
                 Some(age) if age < GATEWAY_REPLACEMENT_TIME => GatewayState::Unlisted,
-                _ if are_evicted => GatewayState::Unlisted,
+                _ if are_stopped => GatewayState::Unlisted,
                 _ => GatewayState::Ready,
             }
         })
@@ -42,7 +42,8 @@ impl Simulation {
     /// Whether requests have to pass a gateway, and none is up.
     pub fn lacks_gateway(&self) -> bool {
         let faults = &self.world.faults;
-        (!faults.lost_gateways.is_empty() || faults.gateways_evicted_at.is_some())
+        (!faults.lost_gateways.is_empty() || faults.gateways_stopped_at.is_some())
+            && self.world.settings.gateways > 0
             && self.gateways().all(|it| it != GatewayState::Ready)
     }
 
@@ -65,10 +66,9 @@ impl Simulation {
         }
     }
 
-    pub(super) fn evict_gateways(&mut self) {
-        if self.world.settings.does_drain_stop_gateways() {
-            self.world.faults.gateways_evicted_at = Some(self.time_with_skips());
-        }
+    /// Stops all gateways together, and starts new ones.
+    pub(super) fn replace_gateways(&mut self) {
+        self.world.faults.gateways_stopped_at = Some(self.time_with_skips());
     }
 
     /// Kubernetes' timers go on during a skipped wait.

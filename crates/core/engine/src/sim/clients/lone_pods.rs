@@ -3,13 +3,21 @@
 use crate::sim::{Pod, Process, Simulation, Target};
 
 impl Simulation {
-    /// Evicts what a drain finds besides the ingesters. Where a kind has several pods, the others serve meanwhile, so
-    /// those are left alone.
-    pub(crate) fn begin_pending_drain(&mut self) {
-        if !std::mem::take(&mut self.world.faults.is_drain_pending) {
-            return;
+    /// Stops what an upgrade or a drain finds besides the groups that its command names.
+    pub(crate) fn stop_other_pods(&mut self) {
+        if std::mem::take(&mut self.world.faults.is_drain_pending) {
+            self.world.faults.drained_at = Some(self.now());
+            self.evict_other_pods();
+        } else if self.world.settings.recreates_gateways && self.world.faults.drained_at != Some(self.now()) {
+            self.replace_gateways();
         }
-        self.evict_gateways();
+    }
+
+    /// Where a kind has several pods, the others serve meanwhile, so those are left alone.
+    fn evict_other_pods(&mut self) {
+        if self.world.settings.does_drain_stop_gateways() {
+            self.replace_gateways();
+        }
         for index in 0..self.groups.len() {
             let group = &self.world.options.groups[index];
             if !group.foreign && self.world.settings.is_lone(group.target) {

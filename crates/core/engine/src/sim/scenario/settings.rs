@@ -72,12 +72,15 @@ pub struct RunSettings {
     /// The lone pods that an upgrade keeps until their successors are ready. It changes no run.
     #[serde(skip_serializing_if = "Surges::is_empty")]
     pub surges: Surges,
-    /// How many gateway pods every request passes through. They change no run until they are lost or evicted.
+    /// How many gateway pods every request passes through. They change no run until they are lost or replaced.
     #[serde(skip_serializing_if = "is_zero")]
     pub gateways: u8,
     /// Whether no disruption budget keeps a drain from evicting two gateways at once.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub gateways_lack_budget: bool,
+    /// Whether an upgrade stops all gateways before it starts new ones, as the strategy `Recreate` does.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub recreates_gateways: bool,
     /// What isn't known of the cluster. It changes no run, but log lines aren't called safe.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub omission: Option<Omission>,
@@ -213,6 +216,7 @@ impl Default for RunSettings {
             surges: Surges::default(),
             gateways: 0,
             gateways_lack_budget: false,
+            recreates_gateways: false,
             omission: None,
         }
     }

@@ -16,10 +16,12 @@ pub(crate) struct Faults {
     pub(crate) delays: LiteMap<u32, Duration>,
     /// When each of these gateways lost its node, in the time of the run with its skipped waits.
     pub(crate) lost_gateways: LiteMap<u8, Duration>,
-    /// When a drain last evicted all gateways together, in the same time.
-    pub(crate) gateways_evicted_at: Option<Duration>,
+    /// When a drain or an upgrade last stopped all gateways together, in the same time.
+    pub(crate) gateways_stopped_at: Option<Duration>,
     /// Whether nodes were cordoned, which makes a drain of the next rollout.
     pub(crate) is_drain_pending: bool,
+    /// When the last drain began. It has a rollout for each zone, and none of them is an upgrade.
+    pub(crate) drained_at: Option<Instant>,
     pub(crate) is_check_scheduled: bool,
 }
 

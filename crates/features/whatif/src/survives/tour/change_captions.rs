@@ -130,6 +130,7 @@ impl Recommendation {
             Remedy::DisruptionBudget => "a disruption budget",
             Remedy::SecondGateway => "a second gateway",
             Remedy::GatewayBudget => "a disruption budget for the gateways",
+            Remedy::RollingGateways => "gateways that update one at a time",
             Remedy::SecondPods => "a second pod",
         }
     }

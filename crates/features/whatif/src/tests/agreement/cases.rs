@@ -233,6 +233,11 @@ pub(super) fn request_path() -> Vec<Case> {
     let surging = budgeted
         .with("read", json!({ "replicas": 1, "strategy": { "rollingUpdate": { "maxUnavailable": 0 } } }));
     let pinned = grafana.with("gateway.nodeSelector", json!({ "kubernetes.io/hostname": "a" }));
+    // Loki's new image alone would leave the gateways running.
+    let restarted =
+        Base::ThreePods.cluster().with("gateway.podAnnotations", json!({ "version": super::files::TAG }));
+    let recreated = restarted.with("gateway.replicas", 2).with("gateway.deploymentStrategy.type", "Recreate");
+    let without_surge = restarted.with("gateway.deploymentStrategy.rollingUpdate.maxSurge", 0);
     let distributed = Base::Zones
         .cluster()
         .with("gateway.replicas", 2)
@@ -246,6 +251,8 @@ pub(super) fn request_path() -> Vec<Case> {
         ("three gateways without a budget", community.with("gateway.replicas", 3), &[(Drain, ROLLED_OUT)]),
         ("two gateways with a budget", budgeted, &[(Drain, ROLLED_OUT)]),
         ("two gateways on one node", pinned, &[(Drain, outage(Safe))]),
+        ("two gateways that are recreated", recreated, &[(Upgrade, outage(Safe)), (Drain, ROLLED_OUT)]),
+        ("one gateway without a surge", without_surge, &[(Upgrade, outage(Safe))]),
         ("one read pod", grafana.with("read.replicas", 1), &[(Upgrade, no_queries), (Drain, no_queries)]),
         ("one read pod that is kept", surging, &[(Drain, no_queries), (Upgrade, ROLLED_OUT)]),
         (
