@@ -178,10 +178,8 @@ const showStatus = ({ verdicts, outcome, description, copies, notes, simulated }
 /** What scrolls must be within reach of the keyboard. */
 const offerScrolling = () => {
   const words = element("words");
-  for (const [part, height] of /** @type {const} */ ([[picture, canvas.offsetHeight], [words, words.scrollHeight]])) {
-    if (height <= part.clientHeight + 1) part.removeAttribute("tabindex");
-    else if (!part.hasAttribute("tabindex")) part.tabIndex = 0;
-  }
+  if (words.scrollHeight <= words.clientHeight + 1) words.removeAttribute("tabindex");
+  else if (!words.hasAttribute("tabindex")) words.tabIndex = 0;
 };
 
 /** @param {number} opacity */
@@ -204,7 +202,7 @@ const drawFrame = (now) => {
   const isSeeking = player.isSeeking();
   if (status) showStatus(JSON.parse(status));
   if (!isSeeking && picture.clientWidth) {
-    // The height is rounded, and a fraction too much would bring a scroll bar.
+    // The height is rounded, and a fraction too much would be cut off.
     player.paint(canvas, picture.clientWidth, picture.clientHeight - 1);
     paintPreviousPicture(player.fade());
     if (!canvas.isConnected) picture.replaceChildren(canvas);

@@ -10,9 +10,9 @@ use crate::server::Site;
 
 const CANVAS_DATA_SCRIPT: &str = "return document.querySelector('canvas').toDataURL()";
 
-/// Names each part that leaves the window or has to be scrolled. A phone may scroll its picture and the ending.
+/// Names each part that leaves the window or has to be scrolled. A phone may scroll the ending.
 pub(super) const CUT_OFF_SCRIPT: &str = "
-    const mayScroll = innerWidth < 600 ? '#picture, #ending' : 'nothing';
+    const mayScroll = innerWidth < 600 ? '#ending' : 'nothing';
     const parts = document.querySelectorAll('html, main > :not(.unseen), header a, header button, #verdicts li, canvas');
     return [...parts].filter((part) => {
         const { left, right, top, bottom } = part.getBoundingClientRect();

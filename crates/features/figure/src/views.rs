@@ -11,6 +11,7 @@ use ringside_draw::geometry::{Point, Size};
 use ringside_draw::pods::flow::lines::FlowPicture;
 use ringside_draw::pods::flow::motion::Pace;
 use ringside_draw::pods::flow::paint::PaintedFlow;
+use ringside_draw::pods::flow::short::MAX_SHORT_WIDTH;
 use ringside_draw::scene::Scene;
 use ringside_draw::snapshot::Snapshot;
 use ringside_draw::wave::{self, Wave};
@@ -74,7 +75,10 @@ pub fn find_view(name: &str) -> Result<Option<Box<dyn View>>, BlockError> {
 pub(super) fn make_flow(watcher: &mut PodsWatcher, figure: &Figure, pace: Pace) -> FlowPicture {
     let mut picture = watcher.flow(figure.branch(), figure.stream_labels(), figure.look.node, pace);
     let workloads = picture.pods.areas.iter_mut().flat_map(|area| &mut area.workloads);
-    figure.annotations().relabel(workloads.flat_map(|workload| &mut workload.tiles), figure.now());
+    for tile in workloads.flat_map(|workload| &mut workload.tiles) {
+        tile.unwrap_lone_pod();
+        figure.annotations().relabel([tile], figure.now());
+    }
     picture.lines.hides_amounts = figure.annotations().hides_ages;
     picture
 }
@@ -104,15 +108,11 @@ impl Pods {
         }
     }
 
-    /// A high picture shrinks a little, so that its figure fits a window. On a phone, its labels are small enough.
+    /// A high picture shrinks a little, so that its figure fits a window.
     fn height_on_page(size: Size) -> f64 {
         const USUAL_HEIGHT: f64 = 600.0;
         const MIN_SCALE: f64 = 0.82;
-        const MAX_PHONE_WIDTH: f64 = 500.0;
 
-        if size.width <= MAX_PHONE_WIDTH {
-            return size.height;
-        }
         size.height.min(USUAL_HEIGHT.max(size.height * MIN_SCALE)).round()
     }
 
@@ -145,25 +145,16 @@ impl View for Pods {
     fn paint(&mut self, figure: &Figure, size: Size, scene: &mut Scene) -> Size {
         let Some(picture) = &self.picture else { return size };
         if self.painted_for.replace(size) != Some(size) {
-            // A canvas doesn't scroll. A picture that has to shrink may shrink less in a wider arrangement.
-            self.scale = -1.0;
-            for width in [size.width, size.width.max(600.0), size.width.max(900.0)] {
-                let mut candidate = Scene::default();
-                let painted = picture.paint(width, &mut candidate);
-                if width == size.width {
-                    self.wanted_height = Some(Self::height_on_page(painted.pods.size));
-                }
-                let scale =
-                    (size.width / painted.pods.size.width).min(size.height / painted.pods.size.height);
-                if scale > self.scale {
-                    self.scene = candidate;
-                    self.painted = painted;
-                    self.scale = scale;
-                }
-                if scale >= 1.0 {
-                    break;
-                }
-            }
+            self.scene = Scene::default();
+            self.painted = if size.width < MAX_SHORT_WIDTH {
+                // The figure then asks for the height that this takes.
+                picture.paint_short(Size { height: f64::INFINITY, ..size }, None, &mut self.scene)
+            } else {
+                picture.paint(size.width, &mut self.scene)
+            };
+            let painted = self.painted.pods.size;
+            self.wanted_height = Some(Self::height_on_page(painted));
+            self.scale = (size.width / painted.width).min(size.height / painted.height);
             self.scene.scale(self.scale);
         }
         scene.ground = self.scene.ground;

@@ -1,4 +1,4 @@
-//! Paints the gateway on the client's wire. Queries pass it too, but their wire would cross all others on its way.
+//! Paints the gateway on the client's wire. The wire of queries would cross all others on its way there, so it gets an icon.
 
 use ringside_engine::sim::{GatewayState, gateway_name};
 
@@ -31,33 +31,51 @@ pub(super) enum GatewayLook {
 }
 
 impl PodsPicture {
-    /// A picture with every detail has enough boxes, so it only shows the gateway once that matters.
-    pub fn shows_gateways(&self, has_details: bool) -> bool {
-        self.gateways.iter().any(|state| !has_details || *state != GatewayState::Ready)
+    pub(super) fn describe_absent_gateways(&self) -> impl Iterator<Item = String> {
+        (0..=u8::MAX).zip(&self.gateways).filter_map(|(index, state)| match state {
+            GatewayState::Ready => None,
+            GatewayState::Starting => Some(format!("{} is starting.", gateway_name(index))),
+            GatewayState::Silent | GatewayState::Unlisted => {
+                Some(format!("The node of {} is lost.", gateway_name(index)))
+            }
+        })
     }
 
-    pub(super) fn describe_lost_gateways(&self) -> impl Iterator<Item = String> {
-        let lost = (0..=u8::MAX).zip(&self.gateways).filter(|(_, state)| **state != GatewayState::Ready);
-        lost.map(|(index, _)| format!("The node of {} is lost.", gateway_name(index)))
+    /// One line for all of them, with its colour.
+    pub(super) fn summarize_gateways(&self) -> Option<(String, Role)> {
+        let (index, state) = *self.shown_gateways().first()?;
+        let count = self.gateways.len();
+        let all = if count == 1 { "gateway-0".to_owned() } else { format!("{count} gateways") };
+        let (status, _) = describe(state);
+        Some(match self.gateways.iter().filter(|state| **state == GatewayState::Ready).count() {
+            0 => (format!("{all}: {status}"), Role::Bad),
+            up if up < count => (format!("gateway-{index}: {status} · {up} Ready"), Role::Warn),
+            _ => (all, Role::Ink),
+        })
     }
 
-    /// Each one's index and whether it is up. Lost ones are never left out.
-    fn shown_gateways(&self) -> Vec<(u8, bool)> {
-        let all = (0..=u8::MAX).zip(self.gateways.iter().map(|state| *state == GatewayState::Ready));
-        let (up, lost): (Vec<_>, Vec<_>) = all.partition(|(_, is_up)| *is_up);
-        let lost_count = lost.len().min(MAX_CARDS - usize::from(!up.is_empty()));
-        lost[..lost_count].iter().chain(&up).take(MAX_CARDS).copied().collect()
+    /// Each one's index and state. Those that are down come first, and are never left out.
+    fn shown_gateways(&self) -> Vec<(u8, GatewayState)> {
+        let all = (0..=u8::MAX).zip(self.gateways.iter().copied());
+        let (up, down): (Vec<_>, Vec<_>) = all.partition(is_up);
+        let down_count = down.len().min(MAX_CARDS - usize::from(!up.is_empty()));
+        down[..down_count].iter().chain(&up).take(MAX_CARDS).copied().collect()
     }
 }
 
 impl Grid {
     pub(super) fn gateway_look(&self, picture: &PodsPicture) -> Option<GatewayLook> {
-        let is_shown = picture.shows_gateways(self.has_details()) && self.parts.is_none_or(|it| it.pushes);
-        is_shown.then_some(match self.arrangement {
-            Arrangement::Wide if self.width >= WIDTH_WITH_GATEWAYS => GatewayLook::Cards,
-            Arrangement::Wide => GatewayLook::Icon,
-            Arrangement::Compact | Arrangement::Rows => GatewayLook::Row,
-        })
+        if picture.gateways.is_empty() || self.parts.is_some_and(|parts| !parts.pushes) {
+            return None;
+        }
+        match self.arrangement {
+            Arrangement::Wide if self.width >= WIDTH_WITH_GATEWAYS => Some(GatewayLook::Cards),
+            Arrangement::Wide => Some(GatewayLook::Icon),
+            // A tall picture only spends the height once a gateway is down.
+            Arrangement::Compact | Arrangement::Rows => {
+                picture.gateways.iter().any(|state| *state != GatewayState::Ready).then_some(GatewayLook::Row)
+            }
+        }
     }
 }
 
@@ -94,13 +112,28 @@ fn paint_frame(is_up: bool, frame: Rect, scene: &mut Scene) {
     status.paint_frame(frame, scene);
 }
 
-const fn describe(is_up: bool) -> (&'static str, Font) {
-    if is_up { ("Ready", NOTE) } else { ("Node lost", Font { role: Role::Bad, ..NOTE }) }
+fn is_up((_, state): &(u8, GatewayState)) -> bool {
+    *state == GatewayState::Ready
 }
 
-fn paint_cards(gateways: &[(u8, bool)], center: Point, scene: &mut Scene) {
+const fn describe(state: GatewayState) -> (&'static str, Font) {
+    const DOWN: Font = Font { role: Role::Bad, ..NOTE };
+    match state {
+        GatewayState::Ready => ("Ready", NOTE),
+        GatewayState::Starting => ("Starting", DOWN),
+        GatewayState::Silent | GatewayState::Unlisted => ("Node lost", DOWN),
+    }
+}
+
+pub(super) fn paint_same_gateway(picture: &PodsPicture, center: Point, scene: &mut Scene) {
+    paint_icon(&picture.shown_gateways(), center, scene);
+    NOTE.centred().write("same", center.offset(0.0, -37.0), scene);
+}
+
+fn paint_cards(gateways: &[(u8, GatewayState)], center: Point, scene: &mut Scene) {
     let height = gateways.len() as f64 * (CARD_HEIGHT + GAP) - GAP;
-    let corner = center.offset(-CARD_WIDTH / 2.0, -height / 2.0);
+    // The heading above the cards has to stay in the picture.
+    let corner = Point::new(center.x - CARD_WIDTH / 2.0, (center.y - height / 2.0).max(31.0));
     paint_tint(
         Rect::new(corner.offset(-GAP, -30.0), CARD_WIDTH + 2.0 * GAP, height + 30.0 + GAP),
         14.0,
@@ -108,18 +141,18 @@ fn paint_cards(gateways: &[(u8, bool)], center: Point, scene: &mut Scene) {
     );
     NAME.centred().write("loki-gateway", Point::new(center.x, corner.y - 15.0), scene);
 
-    for (place, (index, is_up)) in gateways.iter().enumerate() {
+    for (place, (index, state)) in gateways.iter().enumerate() {
         let frame =
             Rect::new(corner.offset(0.0, place as f64 * (CARD_HEIGHT + GAP)), CARD_WIDTH, CARD_HEIGHT);
-        let (status, font) = describe(*is_up);
-        paint_frame(*is_up, frame, scene);
+        let (status, font) = describe(*state);
+        paint_frame(*state == GatewayState::Ready, frame, scene);
         NAME.centred().write(&format!("gateway-{index}"), frame.center().offset(0.0, -8.0), scene);
         font.centred().write(status, frame.center().offset(0.0, 9.0), scene);
     }
 }
 
-fn paint_icon(gateways: &[(u8, bool)], center: Point, scene: &mut Scene) {
-    let is_any_up = gateways.iter().any(|(_, is_up)| *is_up);
+fn paint_icon(gateways: &[(u8, GatewayState)], center: Point, scene: &mut Scene) {
+    let is_any_up = gateways.iter().any(is_up);
     paint_frame(is_any_up, Rect::new(center.offset(-14.0, -14.0), 28.0, 28.0), scene);
     if is_any_up {
         paint_strokes(FORK, center, Role::Ink, scene);
@@ -129,15 +162,19 @@ fn paint_icon(gateways: &[(u8, bool)], center: Point, scene: &mut Scene) {
     NOTE.centred().write("gateway", center.offset(0.0, -23.0), scene);
 }
 
-fn paint_row(gateways: &[(u8, bool)], corner: Point, scene: &mut Scene) {
+fn paint_row(gateways: &[(u8, GatewayState)], corner: Point, scene: &mut Scene) {
     let mut left = corner;
     // The client's wire passes through the first box, so that one has to be a gateway that is up.
-    let (up, lost): (Vec<_>, Vec<_>) = gateways.iter().copied().partition(|(_, is_up)| *is_up);
-    for (index, is_up) in up.iter().chain(&lost) {
-        let (status, font) = describe(*is_up);
-        let text = if *is_up { format!("gateway-{index}") } else { format!("gateway-{index}: {status}") };
+    let (up, lost): (Vec<_>, Vec<_>) = gateways.iter().copied().partition(is_up);
+    for (index, state) in up.iter().chain(&lost) {
+        let (status, font) = describe(*state);
+        let text = if *state == GatewayState::Ready {
+            format!("gateway-{index}")
+        } else {
+            format!("gateway-{index}: {status}")
+        };
         let frame = Rect::new(left, font.width(&text) + 16.0, 26.0);
-        paint_frame(*is_up, frame, scene);
+        paint_frame(*state == GatewayState::Ready, frame, scene);
         font.centred().write(&text, frame.center(), scene);
         left.x = frame.to.x + GAP;
     }

@@ -299,12 +299,8 @@ impl Grid {
             Some(_) if target.has_ingester() && !has_pill(target, kind) => 46.0,
             Some(_) => 22.0,
         });
-        let [head, foot] =
-            RequestKind::ALL.map(|kind| match has_pill(target, kind) && self.has_room_for(kind) {
-                true if self.has_details() => 84.0,
-                true => 60.0,
-                false => 0.0,
-            });
+        let [head, foot] = RequestKind::ALL
+            .map(|kind| if has_pill(target, kind) && self.has_room_for(kind) { 84.0 } else { 0.0 });
         let width_for = |count: usize| ((self.inner_width() + 6.0) / count as f64).floor() - 6.0;
         let count = match workload.tiles.len() {
             // A row for one more tile would double the height.
@@ -358,8 +354,7 @@ impl Grid {
             (true, true) => share * PILL_HEIGHT,
             (true, false) => share * PILL_WIDTH,
             // Without its pill, the wire runs through.
-            (false, true) => 0.0,
-            (false, false) => PILL_WIDTH / 4.0,
+            (false, _) => PILL_WIDTH / 4.0,
         };
         self.inside(place.frame, kind, 10.0 + depth)
     }

@@ -302,7 +302,7 @@ impl<'p> Painter<'p> {
             RequestKind::Query if self.grid.has_details() => ("Grafana", Anchor::End),
             RequestKind::Query => ("Queries", Anchor::End),
         };
-        paint_sender_icon(kind, center, self.scene);
+        paint_sender_icon(kind, center, SENDER_RADIUS, self.scene);
 
         let mut lines = if self.grid.has_details() {
             request.lines(self.picture)
@@ -313,11 +313,7 @@ impl<'p> Painter<'p> {
             NAME.centred().write(name, center.offset(0.0, -34.0), self.scene);
             (Anchor::Middle, center.offset(0.0, 36.0))
         } else {
-            lines[0].0 = if self.grid.has_details() {
-                format!("{name}’s {}: {}", kind.name(), lines[0].0)
-            } else {
-                format!("{name}: {}", lines[0].0)
-            };
+            lines[0].0 = format!("{name}’s {}: {}", kind.name(), lines[0].0);
             (anchor, inwards(30.0).offset(0.0, 8.0 - 8.0 * lines.len() as f64))
         };
         for (index, (text, role)) in lines.into_iter().enumerate() {

@@ -223,6 +223,16 @@ impl Tile {
         parts.into_iter().flatten()
     }
 
+    /// A zone of one pod becomes that pod's card, which says more, unless the zone's name would be lost.
+    pub fn unwrap_lone_pod(&mut self) {
+        if let Self::Zone { name, shown, folded } = self
+            && let ([card], []) = (&shown[..], &folded[..])
+            && card.name.contains(&**name)
+        {
+            *self = Self::Pod(card.clone());
+        }
+    }
+
     /// The mark on the tile's branch. One failure shows, however many pods share the branch.
     pub(crate) fn mark(&self, kind: RequestKind) -> Option<Mark> {
         let mut marks = self.cards().filter_map(|card| card.marks[kind as usize]);

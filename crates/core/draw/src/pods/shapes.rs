@@ -145,7 +145,7 @@ pub(crate) fn paint_pill(kind: RequestKind, look: PillLook, center: Point, scene
 }
 
 /// Log lines for the sender of pushes, and a chart for that of queries.
-pub(crate) fn paint_sender_icon(kind: RequestKind, center: Point, scene: &mut Scene) {
+pub(crate) fn paint_sender_icon(kind: RequestKind, center: Point, radius: f64, scene: &mut Scene) {
     let icon: &[&[_]] = match kind {
         RequestKind::Push => {
             &[&[(-7.0, -5.0), (7.0, -5.0)], &[(-7.0, 0.0), (2.0, 0.0)], &[(-7.0, 5.0), (5.0, 5.0)]]
@@ -154,12 +154,12 @@ pub(crate) fn paint_sender_icon(kind: RequestKind, center: Point, scene: &mut Sc
             &[&[(-7.0, -7.0), (-7.0, 7.0), (7.0, 7.0)], &[(-4.0, 3.0), (-1.0, -2.0), (2.0, 1.0), (6.0, -5.0)]]
         }
     };
-    paint_sender(icon, center, scene);
+    paint_sender(icon, center, radius, scene);
 }
 
-pub(crate) fn paint_sender(icon: &[&[(f64, f64)]], center: Point, scene: &mut Scene) {
+pub(crate) fn paint_sender(icon: &[&[(f64, f64)]], center: Point, radius: f64, scene: &mut Scene) {
     for (role, style) in [(Role::Surface, Style::Fill), HAIRLINE] {
-        scene.add_layer(role, style).disc(center, SENDER_RADIUS);
+        scene.add_layer(role, style).disc(center, radius);
     }
     paint_strokes(icon, center, Role::Ink, scene);
 }

@@ -79,18 +79,22 @@ impl Tile {
         }
     }
 
-    fn paint_title(&self, title: &str, frame: Rect, body: Rect, scene: &mut Scene) {
-        let best = self.cards().map(|card| card.status).max_by_key(|status| status.is_running());
-        best.unwrap_or(PodStatus::Gone).paint_frame(frame, scene);
-        let at = body.from.offset(PADDING + 2.0, 17.0);
-        let summary = summarize_statuses(self);
-        let role = if self.cards().all(|card| card.status.is_crash()) {
+    pub(super) fn status_role(&self) -> Role {
+        if self.cards().all(|card| card.status.is_crash()) {
             Role::Bad
         } else if self.cards().any(PodCard::is_troubled) {
             Role::Warn
         } else {
             Role::InkSoft
-        };
+        }
+    }
+
+    fn paint_title(&self, title: &str, frame: Rect, body: Rect, scene: &mut Scene) {
+        let best = self.cards().map(|card| card.status).max_by_key(|status| status.is_running());
+        best.unwrap_or(PodStatus::Gone).paint_frame(frame, scene);
+        let at = body.from.offset(PADDING + 2.0, 17.0);
+        let summary = summarize_statuses(self);
+        let role = self.status_role();
         let mut width = body.width() - 2.0 * PADDING;
         if has_title_on_one_line(body.width()) {
             Font { role, anchor: Anchor::End, ..NOTE }.write(&summary, at.offset(width - 4.0, 0.0), scene);

@@ -54,7 +54,7 @@ impl PodsPicture {
             sentences.extend(area.requests.iter().map(|request| request.describe(area, self)));
         }
         sentences.extend(self.omission());
-        sentences.extend(self.describe_lost_gateways());
+        sentences.extend(self.describe_absent_gateways());
         if self.object_store != Some(ObjectStoreFault::Nothing) {
             sentences.push(format!("{}.", self.storage_label()));
         }

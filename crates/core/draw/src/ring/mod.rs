@@ -38,7 +38,7 @@ use network::{hubs, links};
 pub use newcomers::Newcomer;
 use occupancy::Occupancy;
 pub use outlook::Outlook;
-pub use plain::{HANDLE_RADIUS, Heartbeat, Hop, RingParts};
+pub use plain::{HANDLE_RADIUS, Heartbeat, Hop, RingParts, paint_unhealthy_key};
 use ringside_engine::sim::lines::IngesterPhase;
 pub use schematic::{MAX_DISCS, SchematicPod, paint_schematic};
 pub use stream::StreamInteraction;

@@ -3,13 +3,16 @@
 use std::time::Duration;
 
 use ringside_draw::geometry::{Point, Size};
-use ringside_draw::ring::{HANDLE_RADIUS, Heartbeat, Hop, RingLayout, RingParts};
+use ringside_draw::ring::{HANDLE_RADIUS, Heartbeat, Hop, RingLayout, RingParts, paint_unhealthy_key};
 use ringside_draw::scene::Scene;
 use ringside_engine::base::text::format_list;
 use ringside_simulator::view::heartbeat_spread::trace_recent_hops;
 
 use crate::Figure;
 use crate::block::parts::Parts;
+
+/// It stays free below the rings, so that they don't move when a pod turns unhealthy.
+const KEY_HEIGHT: f64 = 16.0;
 
 pub(super) struct PlainRing {
     parts: Parts,
@@ -66,11 +69,17 @@ impl PlainRing {
         };
 
         let layout = &mut self.layout;
-        figure.diagram.paint_with(&figure.look, size, true, scene, &mut |ring, bounds, scene| {
+        let mut needs_key = false;
+        let room = Size { height: size.height - KEY_HEIGHT, ..size };
+        figure.diagram.paint_with(&figure.look, room, true, scene, &mut |ring, bounds, scene| {
+            needs_key |= ring.needs_unhealthy_key(bounds);
             let painted = ring.paint_parts(parts, bounds, scene);
             *layout = (parts.stream && ring.overlays.walk.is_some()).then(|| painted.layout.clone());
             painted
         });
+        if needs_key {
+            paint_unhealthy_key(Point::new(size.width / 2.0, size.height - KEY_HEIGHT / 2.0), scene);
+        }
     }
 
     pub(super) fn handle(&self, figure: &Figure) -> Option<Point> {

@@ -25,7 +25,7 @@ use crate::block::parts::Parts;
 use crate::views::{View, find_view, make_flow};
 
 const PODS_WIDTH: f64 = 1_000.0;
-/// Smaller labels can't be read, so the picture scrolls instead.
+/// Smaller labels can't be read, so the short picture stands in.
 const MIN_SCALE: f64 = 0.75;
 /// In a larger room, these pictures are magnified, so that their labels grow with them.
 const RING_SIZE: Size = Size { width: 660.0, height: 440.0 };
@@ -34,7 +34,7 @@ const VIEW_SIZE: Size = Size { width: 800.0, height: 520.0 };
 const REPEAT_PERIOD: Duration = Duration::from_secs(8);
 const RING_FLIGHT_TIME: Duration = Duration::from_millis(500);
 
-/// The size of a scene, and by how much it is magnified on the screen. It may be higher than its room.
+/// The size of a scene, and by how much it is magnified on the screen.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub struct Fit {
     pub size: Size,
@@ -147,7 +147,8 @@ impl Stage {
             }
             Content::Other(view) => {
                 let fit = magnify(VIEW_SIZE, room, scene);
-                Fit { size: view.paint(figure, fit.size, scene), ..fit }
+                let size = view.paint(figure, fit.size, scene);
+                Fit { size, scale: fit.scale.min(room.height / size.height) }
             }
         };
         scene.ground = Role::Ground;
@@ -212,12 +213,26 @@ impl Pods {
     }
 }
 
+impl Fit {
+    fn within(room: Size, size: Size) -> Self {
+        Self { size, scale: (room.width / size.width).min(room.height / size.height) }
+    }
+}
+
 impl Backdrop {
     fn new(picture: &FlowPicture, parts: Option<PodParts>, figure: &Figure, room: Size) -> Self {
-        let has_gateways = picture.pods.shows_gateways(parts.is_none());
-        let mut widths =
-            [has_gateways.then_some(WIDTH_WITH_GATEWAYS), Some(PODS_WIDTH)].into_iter().flatten();
-        let width = widths.find(|width| room.width >= width * MIN_SCALE).unwrap_or(room.width);
+        Self::wide(picture, parts, figure, room).unwrap_or_else(|| {
+            let mut scene = Scene::default();
+            let painted = picture.paint_short(room, parts, &mut scene);
+            Self { room, scene, fit: Fit::within(room, painted.pods.size), painted }
+        })
+    }
+
+    /// `None` if it would have to shrink too much.
+    fn wide(picture: &FlowPicture, parts: Option<PodParts>, figure: &Figure, room: Size) -> Option<Self> {
+        let has_gateways = !picture.pods.gateways.is_empty();
+        let widths = [has_gateways.then_some(WIDTH_WITH_GATEWAYS), Some(PODS_WIDTH)];
+        let width = widths.into_iter().flatten().find(|width| room.width >= width * MIN_SCALE)?;
         let mut scene = Scene::default();
         let painted = match parts {
             Some(parts) => picture.paint_parts(width, parts, &mut scene),
@@ -227,10 +242,7 @@ impl Backdrop {
         gossip.retain(|message| message.kind == MessageKind::Gossip && message.arrives.is_some());
         painted.motion.paint_gossip_ways(&gossip, &mut scene);
 
-        let size = painted.pods.size;
-        let by_width = room.width / size.width;
-        let by_height = room.height / size.height;
-        let scale = by_width.min(if by_height < MIN_SCALE { 1.0 } else { by_height });
-        Self { room, scene, painted, fit: Fit { size, scale } }
+        let fit = Fit::within(room, painted.pods.size);
+        (fit.scale >= MIN_SCALE).then_some(Self { room, scene, painted, fit })
     }
 }

@@ -176,8 +176,9 @@ impl<'a> Situation<'a> {
         if simulation.object_store_fault().is_some_and(|fault| fault != ObjectStoreFault::Nothing) {
             changes.push(Command::ObjectStore { fails: ObjectStoreFault::Nothing });
         }
-        let lost_gateways =
-            (0..=u8::MAX).zip(simulation.gateways()).filter(|(_, it)| *it != GatewayState::Ready);
+        let lost_gateways = (0..=u8::MAX)
+            .zip(simulation.gateways())
+            .filter(|(_, it)| matches!(it, GatewayState::Silent | GatewayState::Unlisted));
         changes.extend(lost_gateways.map(|(index, _)| Command::Gateway { index, lost: false }));
         changes
     }

@@ -119,7 +119,8 @@ fn arrange(
     zones.sort_unstable();
     zones.dedup();
     let mut tiles = Vec::new();
-    if (2..=MAX_ZONES).contains(&zones.len()) {
+    // A zone of one pod is that pod's card, which says more.
+    if (2..=MAX_ZONES).contains(&zones.len()) && zones.len() < ingesters.len() {
         for zone in zones {
             let pods: Vec<_> = ingesters.iter().copied().filter(|pod| pod.zone_number == zone).collect();
             let room = if pods.len() > MAX_UNFOLDED_IN_ZONE { 2 } else { pods.len() };

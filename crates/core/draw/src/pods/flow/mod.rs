@@ -8,6 +8,7 @@ pub mod lines;
 pub mod motion;
 pub mod paint;
 mod pile;
+pub mod short;
 mod words;
 
 pub use words::format_amount;

@@ -7,7 +7,7 @@ use ringside_engine::base::time::Instant;
 
 use crate::geometry::Point;
 use crate::palette::Role;
-use crate::pods::picture::{Mark, RequestKind};
+use crate::pods::picture::{Mark, Request, RequestKind, RequestOutcome, Tile};
 use crate::pods::shapes::{add_line, arc};
 use crate::scene::{Layer, Scene, Style};
 use crate::snapshot::Message;
@@ -166,6 +166,18 @@ impl Motion {
 }
 
 impl Trip {
+    /// `path` leads to the pod that shares the request out, or to where it stops.
+    pub(super) fn new(request: &Request, path: Vec<Point>, copies: Vec<Leg>) -> Self {
+        let succeeds = matches!(request.outcome, RequestOutcome::Succeeded(_));
+        let way_in = Leg {
+            path,
+            colour: if succeeds { Role::Ink } else { Role::Bad },
+            wait: request.took.as_secs_f64(),
+            is_answered: !matches!(request.outcome, RequestOutcome::NoResponse | RequestOutcome::NoScheduler),
+        };
+        Self { kind: request.kind, succeeds, way_in, copies }
+    }
+
     /// Waits take their true time, so several requests can be under way.
     fn paint(&self, now: f64, scene: &mut Scene) {
         let lead = if self.kind == RequestKind::Push { 0.0 } else { BEAT_SECS / 2.0 };
@@ -219,6 +231,19 @@ impl Trip {
 }
 
 impl Leg {
+    /// A copy that fails or has to wait only gets as far as its mark. `None` if the tile isn't asked.
+    pub(super) fn to_tile(
+        request: &Request,
+        tile: &Tile,
+        [whole, up_to_mark]: [Vec<Point>; 2],
+    ) -> Option<Self> {
+        let is_answered = tile.mark(request.kind).filter(|mark| *mark != Mark::NotAsked)? != Mark::Failed;
+        let waits = request.waits.iter().filter(|(id, _)| tile.cards().any(|card| card.name == *id));
+        let wait = waits.map(|(_, wait)| wait.as_secs_f64()).fold(0.0, f64::max);
+        let path = if is_answered && wait == 0.0 { whole } else { up_to_mark };
+        Some(Self { path, colour: tile.cards().next()?.colour, wait, is_answered })
+    }
+
     /// A dial around the copy fills while it waits. An older copy makes room for the next.
     fn paint_held(&self, held: f64, scene: &mut Scene) {
         let Some(end) = self.path.last() else { return };

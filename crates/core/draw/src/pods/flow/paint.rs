@@ -10,7 +10,8 @@ use super::words::{format_amount, format_span};
 use crate::geometry::Point;
 use crate::palette::Role;
 use crate::pods::PodParts;
-use crate::pods::layout::{AreaLayout, Arrangement, Captions, Place};
+use crate::pods::gateway::paint_same_gateway;
+use crate::pods::layout::{AreaLayout, Arrangement, Captions, MIN_WIDE_WIDTH, Place};
 use crate::pods::legend::LegendEntry;
 use crate::pods::paint::{PaintedPods, Painter};
 use crate::pods::picture::{Mark, Request, RequestKind, RequestOutcome, Tile};
@@ -61,19 +62,24 @@ impl FlowPicture {
         self.paint_flow(Painter::new(&self.pods, width, true, captions, scene))
     }
 
-    /// Paints the pods with these parts, and with each other one in which something fails.
-    pub fn paint_parts(&self, width: f64, mut parts: PodParts, scene: &mut Scene) -> PaintedFlow {
+    /// No failure may hide in a part that a step leaves out.
+    pub(super) fn add_failing_parts(&self, mut parts: PodParts) -> PodParts {
         let lines = &self.lines;
         parts.pushes |= lines.waiting + lines.dropped > 0;
         parts.storage |= self.pods.object_store.is_some_and(|fault| fault != ObjectStoreFault::Nothing)
             || lines.piles.iter().any(|pile| pile.disk != DiskState::Works || !pile.gone.is_empty());
+        parts
+    }
 
+    /// Paints the pods with these parts, and with each other one in which something fails. It is always wide.
+    pub fn paint_parts(&self, width: f64, parts: PodParts, scene: &mut Scene) -> PaintedFlow {
         let mut pods = self.pods.clone();
         let workloads = pods.areas.iter_mut().flat_map(|area| &mut area.workloads);
         workloads.flat_map(|it| &mut it.tiles).flat_map(Tile::cards_mut).for_each(|card| card.ring = None);
 
-        let mut base = Painter::new(&pods, width, true, Captions::HiddenWithLegend, scene);
-        base.grid.parts = Some(parts);
+        let mut base =
+            Painter::new(&pods, width.max(MIN_WIDE_WIDTH), true, Captions::HiddenWithLegend, scene);
+        base.grid.parts = Some(self.add_failing_parts(parts));
         self.paint_flow(base)
     }
 
@@ -95,7 +101,7 @@ impl FlowPicture {
         }
         painter.base.paint_below_store();
         rooms.into_iter().for_each(|room| painter.paint_pile(room));
-        let mut clients = Vec::new();
+        let (mut clients, mut readers) = (Vec::new(), Vec::new());
         for area in &areas {
             for (request, start) in &area.starts {
                 painter.add_trip(&area.layout, request, *start);
@@ -104,6 +110,8 @@ impl FlowPicture {
                         painter.paint_branches(&area.layout, *start);
                     }
                     clients.push(*start);
+                } else {
+                    readers.push(*start);
                 }
             }
         }
@@ -112,7 +120,7 @@ impl FlowPicture {
             painter.paint_queue(*client);
         }
 
-        painter.finish(&clients)
+        painter.finish(&clients, &readers)
     }
 }
 
@@ -291,11 +299,16 @@ impl FlowPainter<'_> {
         let path = match wires.next() {
             Some(wire) => wire.points,
             None => {
-                let is_stopped_at_gateway =
-                    kind == RequestKind::Push && request.outcome == RequestOutcome::NoGateway;
+                let gateway =
+                    self.base.gateway_look().filter(|_| request.outcome == RequestOutcome::NoGateway);
                 let end = match grid.arrangement {
-                    _ if is_stopped_at_gateway && let Some(look) = self.base.gateway_look() => {
+                    _ if kind == RequestKind::Push
+                        && let Some(look) = gateway =>
+                    {
                         look.entrance(start)
+                    }
+                    Arrangement::Wide if gateway.is_some() => {
+                        Point::new(grid.x_on_side(kind, grid.margin - 61.0), start.y)
                     }
                     Arrangement::Wide => Point::new(grid.x_on_side(kind, grid.margin - 22.0), start.y),
                     _ => start.offset(0.0, 34.0),
@@ -306,25 +319,12 @@ impl FlowPainter<'_> {
             }
         };
 
-        let mut copies = Vec::new();
         let tiles = layout.places.iter().map(|place| place.tile).filter(|tile| tile.mark(kind).is_some());
-        for (tile, wire) in tiles.zip(wires).filter(|(tile, _)| tile.mark(kind) != Some(Mark::NotAsked)) {
-            let waits = request.waits.iter().filter(|(id, _)| tile.cards().any(|card| card.name == *id));
-            let wait = waits.map(|(_, wait)| wait.as_secs_f64()).fold(0.0, f64::max);
-            let is_answered = wire.mark != Some(Mark::Failed);
-            let path = if is_answered && wait == 0.0 { wire.points } else { wire.up_to_mark() };
-            let colour = tile.cards().next().map_or(Role::Ink, |card| card.colour);
-            copies.push(Leg { path, colour, wait, is_answered });
-        }
-
-        let succeeds = matches!(request.outcome, RequestOutcome::Succeeded(_));
-        let way_in = Leg {
-            path,
-            colour: if succeeds { Role::Ink } else { Role::Bad },
-            wait: request.took.as_secs_f64(),
-            is_answered: !matches!(request.outcome, RequestOutcome::NoResponse | RequestOutcome::NoScheduler),
+        let to_leg = |(tile, wire): (&Tile, Wire)| {
+            Leg::to_tile(request, tile, [wire.points.clone(), wire.up_to_mark()])
         };
-        self.painted.motion.trips.push(Trip { kind, succeeds, way_in, copies });
+        let copies = tiles.zip(wires).filter_map(to_leg).collect();
+        self.painted.motion.trips.push(Trip::new(request, path, copies));
     }
 
     fn paint_queue(&mut self, client: Point) {
@@ -354,8 +354,8 @@ impl FlowPainter<'_> {
         }
     }
 
-    /// `clients` are the starts of the wires that get a gateway or a Service.
-    fn finish(mut self, clients: &[Point]) -> PaintedFlow {
+    /// `clients` and `readers` are the starts of the wires of pushes and of queries.
+    fn finish(mut self, clients: &[Point], readers: &[Point]) -> PaintedFlow {
         let lines = &self.flow.lines;
         if let Some((store, fault)) = self.painted.store.zip(self.flow.pods.object_store) {
             self.label_store_ways(store, fault);
@@ -405,6 +405,12 @@ impl FlowPainter<'_> {
                 None if has_services => paint_service(*client, self.base.grid.margin, self.base.scene),
                 None => {}
             }
+        }
+        if self.base.grid.arrangement == Arrangement::Wide && self.base.gateway_look().is_some() {
+            let x = self.base.grid.width - self.base.grid.margin + 38.0;
+            readers.iter().for_each(|start| {
+                paint_same_gateway(&self.flow.pods, Point::new(x, start.y), self.base.scene)
+            });
         }
         PaintedFlow { pods, ..self.painted }
     }

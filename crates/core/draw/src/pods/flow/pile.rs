@@ -14,7 +14,6 @@ use crate::pods::tile::OWN_STORAGE_HEIGHT;
 use crate::ring::Rect;
 use crate::scene::{Anchor, Scene, Style};
 
-const TRAY_HEIGHT: f64 = 20.0;
 /// From the memory to the disk.
 const ROW_PITCH: f64 = 26.0;
 const EMBLEM_WIDTH: f64 = 68.0;
@@ -26,6 +25,8 @@ pub(super) enum Setting {
     BelowEmblem,
     /// The zone has painted the emblem, and has no room for words.
     InZone,
+    /// Its room is only that of two low trays.
+    InRow,
 }
 
 #[derive(Clone, Copy)]
@@ -36,25 +37,39 @@ pub(super) struct PileRoom<'p> {
 }
 
 impl PileRoom<'_> {
+    fn tray_height(self) -> f64 {
+        if self.setting == Setting::InRow { 14.0 } else { 20.0 }
+    }
+
+    /// A row leaves the flushed lines to the box below the pods.
+    fn storage_height(self) -> f64 {
+        if self.setting == Setting::InRow { 0.0 } else { self.card.storage_height() }
+    }
+
     fn has_side_labels(self) -> bool {
         self.setting == Setting::BesideEmblem && self.rect.width() >= 230.0
     }
 
     /// The room for the row of the memory.
     fn row(self) -> Rect {
-        let Self { rect, card, .. } = self;
+        let rect = self.rect;
         let (left, top, right) = match self.setting {
             Setting::BesideEmblem => {
                 let labels = if self.has_side_labels() { LABEL_WIDTH } else { 0.0 };
-                (EMBLEM_WIDTH + labels, (rect.height() - card.storage_height() - TRAY_HEIGHT) / 2.0, 8.0)
+                (
+                    EMBLEM_WIDTH + labels,
+                    (rect.height() - self.storage_height() - self.tray_height()) / 2.0,
+                    8.0,
+                )
             }
             Setting::BelowEmblem => {
                 let margin = (rect.width() / 2.0 - 100.0).max(7.0);
                 (margin, 112.0, 0.0)
             }
             Setting::InZone => (2.0, 1.0, 0.0),
+            Setting::InRow => (0.0, 0.0, 0.0),
         };
-        Rect::new(rect.from.offset(left, top), rect.width() - left - right, TRAY_HEIGHT)
+        Rect::new(rect.from.offset(left, top), rect.width() - left - right, self.tray_height())
     }
 
     pub(super) fn fits_fine_scale(self) -> bool {
@@ -65,7 +80,7 @@ impl PileRoom<'_> {
         match self.setting {
             Setting::BesideEmblem => Some(Point::new(self.rect.from.x + 32.0, self.row().center().y)),
             Setting::BelowEmblem => Some(Point::new(self.rect.center().x, self.rect.from.y + 31.0)),
-            Setting::InZone => None,
+            Setting::InZone | Setting::InRow => None,
         }
     }
 }
@@ -99,9 +114,10 @@ impl<'p> PilePainter<'p> {
         let lines_per_square = scale.lines_per_square(lines.flush_after);
         let pitch = ((row.width() - 9.0) / limit as f64).clamp(4.0, 12.0);
         let width = |spans| to_squares(spans, lines_per_square, limit).len().max(slots) as f64 * pitch + 6.0;
-        let memory = Rect::new(row.from, width(&pile.memory[..]), TRAY_HEIGHT);
-        let disk_height = TRAY_HEIGHT + room.card.storage_height();
-        let disk = Rect::new(row.from.offset(0.0, ROW_PITCH), width(lines.wal_of(pile)), disk_height);
+        let memory = Rect::new(row.from, width(&pile.memory[..]), row.height());
+        let disk_height = row.height() + room.storage_height();
+        let row_pitch = if room.setting == Setting::InRow { row.height() + 2.0 } else { ROW_PITCH };
+        let disk = Rect::new(row.from.offset(0.0, row_pitch), width(lines.wal_of(pile)), disk_height);
         Self { room, pile, lines, parts, slots, limit, lines_per_square, pitch, memory, disk }
     }
 
@@ -132,7 +148,7 @@ impl<'p> PilePainter<'p> {
     }
 
     fn slot(&self, tray: Rect, index: usize) -> Point {
-        tray.from.offset(3.0 + (index as f64 + 0.5) * self.pitch, TRAY_HEIGHT / 2.0)
+        tray.from.offset(3.0 + (index as f64 + 0.5) * self.pitch, self.memory.height() / 2.0)
     }
 
     fn is_overdue(&self, line: i64) -> bool {
@@ -147,7 +163,7 @@ impl<'p> PilePainter<'p> {
         }
         let squares = to_squares(&self.pile.memory, self.lines_per_square, self.limit);
         if let Some(first) = squares.iter().position(|square| self.is_overdue(square.last_line)) {
-            let from = self.slot(self.memory, first).offset(-self.pitch / 2.0, -TRAY_HEIGHT / 2.0);
+            let from = self.slot(self.memory, first).offset(-self.pitch / 2.0, -self.memory.height() / 2.0);
             paint_alert(Rect { from, to: self.memory.to }, Role::Warn, Style::Stroke(1.2), scene);
         }
 
@@ -175,7 +191,7 @@ impl<'p> PilePainter<'p> {
         let centers: Vec<_> = (0..in_wal).map(|index| self.slot(self.disk, index)).collect();
         paint_wal_squares(&centers, self.pitch - 3.0, self.room.card.colour, scene);
 
-        let chunk_slots = if self.room.card.has_own_storage { 2 * self.slots } else { 0 };
+        let chunk_slots = if self.room.storage_height() > 0.0 { 2 * self.slots } else { 0 };
         let chunk_slot = |index: usize| {
             let depth = OWN_STORAGE_HEIGHT - if index < self.slots { 12.0 } else { 0.0 };
             self.slot(self.disk, index % self.slots).offset(0.0, depth)
@@ -192,43 +208,6 @@ impl<'p> PilePainter<'p> {
         }
     }
 
-    /// The pod's status, as fully as fits.
-    fn status(&self, width: f64) -> (String, Role) {
-        let card = self.room.card;
-        let status = match self.pile.disk {
-            DiskState::Lost => return ("Lost its disk".into(), Role::Bad),
-            DiskState::Full if card.status == PodStatus::DiskFull => {
-                return (card.status.label().into(), Role::Bad);
-            }
-            _ if self.pile.replay.is_some() && self.parts.is_some() => {
-                return ("Reads its disk".into(), Role::Warn);
-            }
-            _ if self.pile.replay.is_some() => return ("Replays its WAL".into(), Role::Warn),
-            _ => card.status,
-        };
-        let entry = match card.entry {
-            Some(DisplayedState::ACTIVE) if status == PodStatus::Ready && self.parts.is_some() => {
-                return (String::new(), Role::InkSoft);
-            }
-            _ if !status.is_running() && self.parts.is_some() => {
-                return (
-                    NOTE.choose([&status.label_with_age(), status.label()], width).into(),
-                    status.role(),
-                );
-            }
-            Some(DisplayedState::ACTIVE) if status.is_running() => {
-                return (status.label().into(), status.role());
-            }
-            Some(DisplayedState::ACTIVE) => "still ACTIVE",
-            entry => entry.map_or("no entry", DisplayedState::name),
-        };
-        let long = format!("{} · {entry}", status.label_with_age());
-        let short = format!("{} · {entry}", status.label());
-        let shortest = if status == PodStatus::Ready { entry } else { status.label() };
-        let text = NOTE.choose([&long, NOTE.choose([&short, shortest], width)], width);
-        (text.into(), if status.is_crash() { Role::Bad } else { Role::Warn })
-    }
-
     fn write_labels(&self, emblem: Point, scene: &mut Scene) {
         let PileRoom { card, rect, setting } = self.room;
         let in_memory = count(&self.pile.memory);
@@ -238,7 +217,7 @@ impl<'p> PilePainter<'p> {
         }
 
         let (amount_at, amount_room) = if setting == Setting::BelowEmblem {
-            let (status, role) = self.status(rect.width() - 4.0);
+            let (status, role) = card.describe_state(self.pile, self.parts, rect.width() - 4.0);
             NAME.centred().write(
                 &NAME.shorten(&card.name, rect.width() - 8.0),
                 emblem.offset(0.0, 37.0),
@@ -246,9 +225,7 @@ impl<'p> PilePainter<'p> {
             );
             Font { role, ..NOTE.centred() }.write(&status, emblem.offset(0.0, 52.0), scene);
             NOTE.write("memory", self.memory.from.offset(0.0, -10.0), scene);
-            if self.shows_disk() {
-                NOTE.write("disk", self.disk.from.offset(0.0, self.disk.height() + 10.0), scene);
-            }
+            NOTE.write("disk", self.disk.from.offset(0.0, self.disk.height() + 10.0), scene);
             let width = self.memory.width().max(94.0).min(self.room.row().width() - 4.0);
             (self.memory.from.offset(width, -10.0), width - 50.0)
         } else {
@@ -256,7 +233,7 @@ impl<'p> PilePainter<'p> {
             let width = rect.width() - EMBLEM_WIDTH - 12.0;
             let name = NAME.shorten(&card.name, width * 0.55);
             let indent = NAME.width(&name) + 10.0;
-            let (status, role) = self.status(width - indent);
+            let (status, role) = card.describe_state(self.pile, self.parts, width - indent);
             NAME.write(&name, at, scene);
             Font { role, ..NOTE }.write(&status, at.offset(indent, 0.0), scene);
             if self.room.has_side_labels() {
@@ -273,6 +250,44 @@ impl<'p> PilePainter<'p> {
         if in_memory > 0 && NOTE.width(&short) <= amount_room {
             amount_font.write(amount_font.choose([&long, &short], amount_room), amount_at, scene);
         }
+    }
+}
+
+impl PodCard {
+    /// The pod's status, as fully as fits.
+    pub(super) fn describe_state(&self, pile: &Pile, parts: Option<PodParts>, width: f64) -> (String, Role) {
+        let status = match pile.disk {
+            DiskState::Lost => return ("Lost its disk".into(), Role::Bad),
+            DiskState::Full if self.status == PodStatus::DiskFull => {
+                return (self.status.label().into(), Role::Bad);
+            }
+            _ if pile.replay.is_some() && parts.is_some() => {
+                return ("Reads its disk".into(), Role::Warn);
+            }
+            _ if pile.replay.is_some() => return ("Replays its WAL".into(), Role::Warn),
+            _ => self.status,
+        };
+        let entry = match self.entry {
+            Some(DisplayedState::ACTIVE) if status == PodStatus::Ready && parts.is_some() => {
+                return (String::new(), Role::InkSoft);
+            }
+            _ if !status.is_running() && parts.is_some() => {
+                return (
+                    NOTE.choose([&status.label_with_age(), status.label()], width).into(),
+                    status.role(),
+                );
+            }
+            Some(DisplayedState::ACTIVE) if status.is_running() => {
+                return (status.label().into(), status.role());
+            }
+            Some(DisplayedState::ACTIVE) => "still ACTIVE",
+            entry => entry.map_or("no entry", DisplayedState::name),
+        };
+        let long = format!("{} · {entry}", status.label_with_age());
+        let short = format!("{} · {entry}", status.label());
+        let shortest = if status == PodStatus::Ready { entry } else { status.label() };
+        let text = NOTE.choose([&long, NOTE.choose([&short, shortest], width)], width);
+        (text.into(), if status.is_crash() { Role::Bad } else { Role::Warn })
     }
 }
 

@@ -169,7 +169,7 @@ impl Canvas<'_> {
     fn paint_way(&mut self, answers: &Answers, centers: &[Point]) {
         let (Some(first), Some(last)) = (centers.first(), centers.last()) else { return };
         let node = Point::new(first.x - 330.0, f64::midpoint(first.y, last.y));
-        paint_sender(FORK, node, self.scene);
+        paint_sender(FORK, node, SENDER_RADIUS, self.scene);
         NAME.centred().write("The address", node.offset(0.0, -34.0), self.scene);
         NOTE.centred().write("asked for /ring", node.offset(0.0, 37.0), self.scene);
         let fork = node.offset(80.0, 0.0);

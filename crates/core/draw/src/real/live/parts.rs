@@ -245,7 +245,7 @@ impl Canvas<'_> {
         kind: RequestKind,
         center: Point,
     ) -> f64 {
-        paint_sender_icon(kind, center, self.scene);
+        paint_sender_icon(kind, center, SENDER_RADIUS, self.scene);
         NAME.centred().write(sender_name(kind), center.offset(0.0, -34.0), self.scene);
         let ([first, second], role) = cluster.describe_requests(kind);
         bold(role).centred().write(&first, center.offset(0.0, 37.0), self.scene);
@@ -263,7 +263,7 @@ impl Canvas<'_> {
     pub(super) fn paint_top_sender(&mut self, cluster: &MeasuredCluster) -> Point {
         let kind = RequestKind::Push;
         let center = Point::new(self.width / 2.0, self.y + SENDER_RADIUS);
-        paint_sender_icon(kind, center, self.scene);
+        paint_sender_icon(kind, center, SENDER_RADIUS, self.scene);
         Font { anchor: Anchor::End, ..NAME }.write(sender_name(kind), center.offset(-30.0, 0.0), self.scene);
         let ([first, second], role) = cluster.describe_requests(kind);
         bold(role).write(&first, center.offset(30.0, if second.is_empty() { 0.0 } else { -8.0 }), self.scene);

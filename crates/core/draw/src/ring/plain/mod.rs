@@ -7,8 +7,6 @@ mod tokens;
 pub use heartbeat::{Heartbeat, Hop};
 pub use stream::HANDLE_RADIUS;
 
-use std::f64::consts::FRAC_PI_2;
-
 use ringside_engine::dskit::ring::InstanceState;
 
 use super::annotations::{TextLine, draw_lines, label_other_processes, text_size};
@@ -25,7 +23,7 @@ use crate::text_width::font_size_in_disc;
 
 /// The opacity of what the step isn't about.
 const DIMMED: f64 = 0.2;
-/// The room that a label needs beside the ring. With less, it goes below.
+/// The room that a label needs beside the ring.
 const MIN_SIDE_ROOM: f64 = 130.0;
 
 #[derive(Debug, Clone, Copy, Default)]
@@ -52,6 +50,12 @@ enum Emphasis {
 }
 
 impl RingPainter<'_> {
+    /// Whether some pod is unhealthy, and there is no room to say so below it.
+    pub fn needs_unhealthy_key(&self, viewport: Rect) -> bool {
+        self.view.ingesters.iter().any(IngesterView::is_unhealthy)
+            && !PlainPainter::new(*self, viewport).has_room_below_pods()
+    }
+
     pub fn paint_parts(&self, parts: RingParts<'_>, viewport: Rect, scene: &mut Scene) -> PaintedRing {
         scene.ground = Role::Ground;
         let painter = PlainPainter::new(*self, viewport);
@@ -77,11 +81,6 @@ impl RingPainter<'_> {
                 _ => Emphasis::Dimmed,
             };
             painter.paint_pod(index, emphasis, scene);
-        }
-
-        let has_unhealthy = self.view.ingesters.iter().any(IngesterView::is_unhealthy);
-        if has_unhealthy && !painter.has_room_below_pods() {
-            painter.explain_unhealthy(scene);
         }
 
         if let Some(spread) = &heartbeat {
@@ -186,18 +185,6 @@ impl<'a> PlainPainter<'a> {
         scene.add_text(center.offset(0.0, radius + 10.0), Role::Bad, Anchor::Middle, text).strong = true;
     }
 
-    /// A key at the upper right.
-    fn explain_unhealthy(&self, scene: &mut Scene) {
-        let line = [TextLine::bold("unhealthy", 12.0, Role::Bad)];
-        let corner = self.layout.center.offset(self.layout.radius, -self.layout.radius * 0.8);
-        let room = self.place(&line, corner, FRAC_PI_2, 16.0);
-
-        for (role, style) in [(Role::Line, Style::Fill), (Role::Bad, Style::Stroke(2.0))] {
-            scene.add_layer(role, style).disc(Point::new(room.from.x - 8.0, room.center().y), 6.0);
-        }
-        write(&line, room, scene);
-    }
-
     fn has_room_below_pods(&self) -> bool {
         self.layout.scale == DetailLevel::Few && self.layout.radius >= 125.0
     }
@@ -213,6 +200,13 @@ impl<'a> PlainPainter<'a> {
         );
         Rect::around(allowed.nearest_point(wanted), size)
     }
+}
+
+pub fn paint_unhealthy_key(center: Point, scene: &mut Scene) {
+    for (role, style) in [(Role::Line, Style::Fill), (Role::Bad, Style::Stroke(2.0))] {
+        scene.add_layer(role, style).disc(center.offset(-34.0, 0.0), 6.0);
+    }
+    scene.add_text(center.offset(-22.0, 0.0), Role::Bad, Anchor::Start, "unhealthy").strong = true;
 }
 
 fn write(lines: &[TextLine<'_>], room: Rect, scene: &mut Scene) {

@@ -1,6 +1,6 @@
 //! The stream's handle, its walk, and a badge on each pod that gets a copy.
 
-use std::f64::consts::{FRAC_PI_2, PI};
+use std::f64::consts::FRAC_PI_2;
 
 use super::{PlainPainter, write};
 use crate::geometry::{Point, angle_of};
@@ -63,11 +63,12 @@ impl PlainPainter<'_> {
     }
 
     fn label_stream(&self, stream: &TracedStream, handle: Point, scene: &mut Scene) {
-        let offset = handle.offset(-self.layout.center.x, -self.layout.center.y);
-        let angle = match self.has_side_room() {
-            true => FRAC_PI_2.copysign(offset.x),
-            false if offset.y > 0.0 => PI,
-            false => 0.0,
+        let (point, angle, distance) = if self.has_side_room() {
+            (handle, FRAC_PI_2.copysign(handle.x - self.layout.center.x), HANDLE_RADIUS)
+        } else {
+            // A ring leaves its corners free.
+            let top = self.layout.center.y - self.layout.lane_radius();
+            (Point::new(self.viewport.to.x, top), 0.0, 0.0)
         };
         let lines = match &*stream.labels {
             "" => vec![TextLine::plain("another stream", 14.0, Role::Ink)],
@@ -76,6 +77,6 @@ impl PlainPainter<'_> {
                 TextLine::bold("Drag this stream", 12.0, Role::InkSoft),
             ],
         };
-        write(&lines, self.place(&lines, handle, angle, HANDLE_RADIUS), scene);
+        write(&lines, self.place(&lines, point, angle, distance), scene);
     }
 }

@@ -19,6 +19,8 @@ pub enum GatewayState {
     Silent,
     /// The Service no longer lists it, and the Deployment hasn't replaced it yet.
     Unlisted,
+    /// A drain or an upgrade has stopped it, and its successor isn't ready yet.
+    Starting,
 }
 
 impl Simulation {
@@ -33,7 +35,7 @@ impl Simulation {
             match lost_at.map(|at| self.time_with_skips().saturating_sub(*at)) {
                 Some(age) if age < NODE_GRACE => GatewayState::Silent,
                 Some(age) if age < GATEWAY_REPLACEMENT_TIME => GatewayState::Unlisted,
-                _ if are_stopped => GatewayState::Unlisted,
+                _ if are_stopped => GatewayState::Starting,
                 _ => GatewayState::Ready,
             }
         })

@@ -1,6 +1,7 @@
 //! Tests the player.
 
 mod parts;
+mod short;
 mod tour;
 
 use ringside_draw::pods::flow::lines::FlowPicture;
@@ -119,16 +120,19 @@ fn simulate_takes_over_at_the_same_moment_and_in_the_same_view() {
 }
 
 #[test]
-fn every_view_fits_the_width_of_its_room_and_scrolls_before_it_gets_too_small() {
+fn every_view_fits_its_room() {
     for view in ["pods", "ring", "streams", "copies", "messages", "beliefs", "wave", "lanes", "outage"] {
         let text =
             format!("ingesters: 9\nzones: a, b, c\nview: {view}\nstep: Cut\ndo: cut zone a\nwait: 70s");
         let mut player = open_at(&text, 1);
-        for room in [LAPTOP, PHONE, Size { width: 960.0, height: 300.0 }] {
+        let least_height = if matches!(view, "copies" | "messages") { 500.0 } else { 300.0 };
+        for room in [LAPTOP, PHONE, Size { width: 960.0, height: least_height }] {
             let mut scene = Scene::default();
             let Fit { size, scale } = player.paint(room, &mut scene);
             assert!(
-                size.width * scale < room.width + 0.5 && scale >= 0.75,
+                size.width * scale < room.width + 0.5
+                    && size.height * scale < room.height + 0.5
+                    && scale >= 0.75,
                 "{view} in {room:?}: {size:?} × {scale}"
             );
             assert_eq!(scene.pixel_ratio, scale);

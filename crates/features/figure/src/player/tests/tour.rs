@@ -113,8 +113,8 @@ fn after_the_cut_each_side_marks_the_other_unhealthy_and_only_loki_2_refuses_req
     assert_eq!([failures(five), failures(alone)], [0, 2]);
     assert_eq!(&*alone.cards().next().unwrap().name, "loki-2");
 
-    // A small ring only names it once.
-    for (room, count) in [(LAPTOP, 1 + 5), (PHONE, 2)] {
+    // Small rings share one key.
+    for (room, count) in [(LAPTOP, 1 + 5), (PHONE, 1)] {
         let labels = labels(&mut player, room);
         assert_eq!(labels.iter().filter(|text| *text == "unhealthy").count(), count);
         assert!(["as loki-2 sees it", "pushes work"].iter().all(|text| labels.contains(&(*text).to_owned())));
