@@ -177,6 +177,7 @@ fn simulated_effect(key: &str, old: &Side<'_>, new: &Side<'_>) -> Option<Effect>
         {
             Effect::Nothing
         }
+        ["gateway", "deploymentStrategy", ..] if rolls_one_gateway_at_a_time(new) => Effect::Nothing,
         // Kubernetes refuses some combinations of a strategy's fields, and the table only tried those that are listed.
         [_, field, ..] if field.to_lowercase().ends_with("strategy") => Effect::Unclear,
         // Whether Kubernetes takes these depends on the chart's defaults, or on what runs.
@@ -212,6 +213,13 @@ fn simulated_effect(key: &str, old: &Side<'_>, new: &Side<'_>) -> Option<Effect>
         [first, ..] if first == "test" || first.starts_with("x-") => Effect::Nothing,
         _ => return None,
     })
+}
+
+/// Kubernetes always takes this strategy, which What if recommends.
+fn rolls_one_gateway_at_a_time(side: &Side<'_>) -> bool {
+    let fields = ["type", "rollingUpdate.maxSurge", "rollingUpdate.maxUnavailable"];
+    let values = fields.map(|field| side.values.text_at(&format!("gateway.deploymentStrategy.{field}")));
+    matches!(values, [None | Some("RollingUpdate"), Some("0"), Some("1")])
 }
 
 /// The effect of holding the ingesters' restarts back, or of releasing them. `None` for any other strategy.

@@ -37,6 +37,7 @@ fn list_clusters() -> Vec<TestCluster> {
         in_bucket,
         Base::ThreePods.cluster(),
         zones,
+        three_pods.with("gateway.deploymentStrategy.type", "Recreate"),
     ];
     // A sample gives the charts to the clusters in turn.
     let with_charts = |(index, cluster): (usize, TestCluster)| {
