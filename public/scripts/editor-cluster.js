@@ -49,6 +49,21 @@ export const computeOutcomes = async (settings) => {
   return (rows ?? []).map(([assumed]) => assumed);
 };
 
+/**
+ * The block of a cluster's tour.
+ * @param {string} settings A query string.
+ * @param {import("./page-state.js").State["whose"]} whose
+ * @returns {Promise<string>}
+ */
+export const computeTour = async (settings, whose) => {
+  const request = { name: "survives", settings: Object.fromEntries(new URLSearchParams(settings)), whose };
+  /** @type {{rows?: unknown[], table?: Table, tour?: string | null}} */
+  let step = {};
+  while (!step.table) step = await ask(await whatIf(), { ...request, rows: step.rows });
+  if (!step.tour) throw new Error(step.table.headline);
+  return step.tour;
+};
+
 /** The comment that names the changes in a block of a trial, with the parameters that undo them. */
 export const TRIAL_LINE = /^# (Trial with .*) \((was_\S*)\)\n/m;
 

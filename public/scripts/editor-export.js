@@ -45,10 +45,10 @@ const download = (content, name) => {
 };
 
 /**
- * Line breaks in an attribute would end the HTML block of a Markdown page.
+ * Line breaks in an attribute would end the HTML block of a Markdown page, and a page may not be in UTF-8.
  * @param {string} text
  */
-const toAttribute = (text) => text.replace(/[&"<>\n]/g, (letter) => `&#${letter.charCodeAt(0)};`);
+const toAttribute = (text) => text.replace(/[&"<>]|[^ -~]/gu, (letter) => `&#${letter.codePointAt(0)};`);
 
 /** @param {{Story: new (text: string) => Run, tableSettings(text: string): string}} program */
 export const offerExports = (program) => {
@@ -128,9 +128,8 @@ export const offerExports = (program) => {
       case "html":
         return copy(`<script type="module" src="${SITE}ringside.js"></script>\n<ringside-figure block="${toAttribute(text)}"><a href="${link}">${toAttribute(title)}</a></ringside-figure>`);
       case "frame": {
-        const figure = /** @type {HTMLElement & {pause(): Promise<void>}} */ (one(document, "#preview ringside-figure", HTMLElement));
-        // A story only has its height once it has run. Its methods wait for that, and pausing it does nothing.
-        if (block.stepLines.length) await figure.pause();
+        const figure = one(document, "#preview ringside-figure", HTMLElement);
+        // That also suits a story on a phone, where it is a little higher.
         const height = Math.ceil(figure.offsetHeight) + 24;
         const address = `${SITE}embed.html?${new URLSearchParams({ block: text })}`;
         return copy(`<iframe src="${address}" title="${toAttribute(title)}" width="100%" height="${height}" loading="lazy" frameborder="0"></iframe>`);

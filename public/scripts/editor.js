@@ -1,7 +1,7 @@
 // The Embed page: a block beside its figure. The block is in the address, and the figure is the real element.
 
 import { all, create, messageOf, one } from "./dom.js";
-import { computeOutcomes, offerOwnCluster, readLink, TRIAL_LINE } from "./editor-cluster.js";
+import { computeOutcomes, computeTour, offerOwnCluster, readLink, TRIAL_LINE } from "./editor-cluster.js";
 import { linkTo, offerExports } from "./editor-export.js";
 import { load } from "./ringside.js";
 
@@ -25,15 +25,19 @@ const figure = Object.assign(document.createElement("ringside-figure"), { classN
 figure.setAttribute("site", new URL(".", import.meta.url).href);
 
 const program = await load("player").catch((/** @type {unknown} */ error) => {
-  element("loading").textContent = `The editor didn’t load: ${messageOf(error)}. Reload the page to try again.`;
+  element("loading").textContent = messageOf(error);
   throw error;
 });
 const exports = offerExports(program);
 
 /** The lines of the author's own cluster, which templates then use. */
 let cluster = "";
+/** @type {import("./page-state.js").State["whose"]} Whose those lines are. */
+let whose = "files";
 /** @type {Map<string, string>} The outcomes of a table as JSON, by its cluster lines. */
 const outcomes = new Map();
+/** @type {Map<string, string>} The block of a tour, by its cluster lines. */
+const tours = new Map();
 /** @type {number[]} */
 let stepLines = [];
 /** @type {Review} */
@@ -41,7 +45,7 @@ let review = { errors: [], warnings: [] };
 let timer = 0;
 
 /** @param {string | undefined} name */
-const template = (name) => program.template(name, cluster, outcomes.get(cluster) ?? "[]");
+const template = (name) => (name === "tour" ? tours.get(cluster) : program.template(name, cluster, outcomes.get(cluster) ?? "[]"));
 
 /** The name of the template that the block still is. */
 const currentTemplate = () => templates.find(({ dataset }) => template(dataset.name) === source.value)?.dataset.name;
@@ -160,10 +164,13 @@ const setBlock = (text, method) => {
 const useTemplate = async (name, method) => {
   const lines = cluster;
   const text = source.value;
-  if (lines && (name === "incident" || name === "zone") && !outcomes.has(lines)) {
-    element("loading").textContent = "Finding the worst event for your cluster…";
+  const isMissing = name === "tour" ? !tours.has(lines) : lines && (name === "incident" || name === "zone") && !outcomes.has(lines);
+  if (isMissing) {
+    element("loading").textContent = name === "tour" ? "Preparing the tour…" : "Finding the worst event for your cluster…";
     try {
-      outcomes.set(lines, JSON.stringify(await computeOutcomes(program.tableSettings(lines))));
+      const settings = program.tableSettings(lines || template("pods"));
+      if (name !== "tour") outcomes.set(lines, JSON.stringify(await computeOutcomes(settings)));
+      else tours.set(lines, await computeTour(settings, lines ? whose : "example"));
     } catch (error) {
       return showReview({ errors: [{ text: `Your cluster couldn’t be simulated: ${messageOf(error)}`, line: null }], warnings: [] });
     } finally {
@@ -185,7 +192,7 @@ const isOtherCluster = (lines) => {
 /** @param {string} lines */
 const useCluster = async (lines) => {
   const name = currentTemplate();
-  cluster = lines;
+  [cluster, whose] = [lines, "files"];
   if (name) return useTemplate(name, "pushState");
   const isStale = /^(step|caption):/m.test(source.value) && !source.value.includes(STALE_CAPTIONS) && isOtherCluster(lines);
   setBlock(program.replaceCluster(source.value.replace(TRIAL_LINE, ""), isStale ? lines + STALE_CAPTIONS : lines), "pushState");
@@ -200,9 +207,11 @@ const openAddress = async () => {
   try {
     if (state) return setBlock(program.blockOfRun(state, settings ?? ""), "replaceState");
     // Not every question of What if has a cluster.
-    if (settings && new URLSearchParams(settings).has("ingesters")) cluster = await readLink(program, settings);
-    if (block === null) await useTemplate(address.get("template") ?? "incident", "replaceState");
-    else setBlock(block, "replaceState");
+    if (settings && new URLSearchParams(settings).has("ingesters")) [cluster, whose] = [await readLink(program, settings), "link"];
+    if (block === null) return await useTemplate(address.get("template") ?? "incident", "replaceState");
+    setBlock(block, "replaceState");
+    // Templates go on with the cluster of a colleague's figure, unless the tab has one of its own.
+    if (!cluster && !currentTemplate() && !review.errors.length && /^mode:/m.test(block)) [cluster, whose] = [program.clusterLines(program.tableSettings(block)), "link"];
   } catch (error) {
     showReview({ errors: [{ text: `This link can’t be read: ${messageOf(error)}`, line: null }], warnings: [] });
     element("loading").textContent = "";

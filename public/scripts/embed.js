@@ -10,7 +10,7 @@ const ATTRIBUTES = [
 const VIEWS = ["pods", "copies", "messages", "beliefs", "wave", "lanes", "outage"];
 
 const sheet = new CSSStyleSheet();
-sheet.replaceSync("body { margin: 0 } ringside-figure { height: 100vh; max-height: none } ringside-figure:is([data-kind=story], [data-kind=table], [data-kind=experiment]) { height: auto } @media print { html { color-scheme: light !important } }");
+sheet.replaceSync("body { margin: 0 } ringside-figure { height: 100vh; min-height: 0; max-height: none } ringside-figure:is([data-kind=table], [data-kind=experiment]) { height: auto } @media screen { ringside-figure[data-steps] { height: 100vh !important } } @media print { html { color-scheme: light !important } }");
 document.adoptedStyleSheets = [sheet];
 
 const figure = document.querySelector("ringside-figure");
@@ -46,8 +46,10 @@ for (const name of ["ready", "milestone", "verdict", "goal", "step", "error"]) {
 // The height at which the ring is as wide as the frame, for pages that adapt theirs.
 const lines = ["caption", "hint", "goal"].filter((name) => figure.hasAttribute(name)).length;
 const fit = () => {
-  const hasOwnHeight = ["story", "table", "experiment"].includes(figure.dataset.kind);
-  const usual = (figure.getAttribute("view") === "copies" ? 520 : Math.min(innerWidth, 560)) + 150 + 32 * lines;
+  const hasOwnHeight = ["table", "experiment"].includes(figure.dataset.kind);
+  const { steps } = figure.dataset;
+  const ofStory = (innerWidth < 600 ? 640 : 620) + (steps === "tall" ? 200 : 0);
+  const usual = steps === undefined ? (figure.getAttribute("view") === "copies" ? 520 : Math.min(innerWidth, 560)) + 150 + 32 * lines : ofStory;
   tell({ height: Math.ceil(hasOwnHeight ? figure.offsetHeight : usual) });
   // In a frame that is only a little too low, a smaller figure is better than a scroll bar.
   const scale = innerHeight / figure.offsetHeight;
@@ -57,6 +59,7 @@ const fit = () => {
 };
 new ResizeObserver(fit).observe(document.documentElement);
 addEventListener("resize", fit);
+figure.addEventListener("ready", fit);
 
 const VERBS = ["play", "pause", "seek", "apply", "until", "load", "snapshot", "ask", "theme"];
 const run = (verb, value) => {

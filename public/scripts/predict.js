@@ -1,7 +1,5 @@
 // A question that readers answer before the run does, in lessons and in pages of others.
 
-import { RUN_ATTRIBUTES } from "./ringside.js";
-
 /** @typedef {{ apply(actions: string): Promise<void>, ask(question: string): Promise<string | null> }} Subject */
 /** @typedef {HTMLElement & Subject} Figure */
 /** @typedef {[string, string][]} Scene The attributes of a figure. */
@@ -12,16 +10,16 @@ import { RUN_ATTRIBUTES } from "./ringside.js";
  * @property {{ is: string, scene: Scene | null }[]} choices For each choice, the answer that makes it right.
  */
 
-const ATTRIBUTES = [...RUN_ATTRIBUTES, "tokens", "stream", "show", "follow", "speed"];
-
 /**
  * Brings a figure to a state of a run.
  * @param {Figure} figure
  * @param {Scene} attributes
  */
-const show = (figure, attributes) => {
+const show = async (figure, attributes) => {
+  // Only a page with a figure gets here, and the others shouldn't load its script.
+  const { RUN_ATTRIBUTES } = await import("./ringside.js");
   const scene = Object.fromEntries(attributes);
-  for (const name of ATTRIBUTES) {
+  for (const name of [...RUN_ATTRIBUTES, "tokens", "stream", "show", "follow", "speed"]) {
     if (scene[name] === undefined) figure.removeAttribute(name);
     else if (figure.getAttribute(name) !== scene[name]) figure.setAttribute(name, scene[name]);
   }
@@ -41,7 +39,7 @@ const run = async (plan, subject) => {
   if (plan.actions && plan.choices.some(({ scene }) => !scene)) await subject.apply(plan.actions);
   const ownAnswer = await subject.ask(plan.ask);
   for (const { scene } of plan.choices) {
-    if (scene) show(figure, scene);
+    if (scene) await show(figure, scene);
     answers.push((scene ? await subject.ask(plan.ask) : ownAnswer) ?? "nothing");
   }
   return answers;

@@ -49,7 +49,10 @@ async function download(files) {
 }
 
 async function start(kind) {
-  const module = await (inside && kind === "ring" ? instantiate(inside.program, inside.glue) : download(FILES[kind]()));
+  const explain = (cause) => {
+    throw new Error(`Ringside’s program didn’t load (${cause.message}). Check your connection, and reload the page.`, { cause });
+  };
+  const module = await (inside && kind === "ring" ? instantiate(inside.program, inside.glue) : download(FILES[kind]()).catch(explain));
   const sheet = new CSSStyleSheet();
   // The page may set each colour: `--ringside-ground` for `--ground`. Those of a dark page don't suit paper.
   const colours = /--([\w-]+): (#\w{6})/g;
@@ -72,11 +75,14 @@ place.replaceSync(`
   :host(:is([controls="time"], [controls="none"])) { --shape: 1.125; }
   :host([view="copies"]) { height: calc(660px + 300px * var(--lines)); max-height: none; }
   :host([view="messages"]) { height: calc(800px + 300px * var(--lines)); max-height: none; }
-  :host([view="pods"]) { height: calc(1200px - var(--spare, 400px)); max-height: none; }
+  :host([view="pods"]) { aspect-ratio: 1; min-height: calc(620px + 300px * var(--lines)); max-height: calc(800px + 300px * var(--lines)); }
   :host(:is([view="lanes"], [view="outage"])) { height: calc(350px + 300px * var(--lines)); }
-  :host(:is([data-kind="story"], [data-kind="table"], [data-kind="experiment"])) { aspect-ratio: auto; height: auto; min-height: 280px; max-height: none; container-type: inline-size; break-inside: auto; }
-  :host([data-kind="story"]) slot { display: block; min-height: 420px; }
-  :host([height]) { max-height: none; }
+  :host(:is([data-kind="table"], [data-kind="experiment"])) { aspect-ratio: auto; height: auto; min-height: 280px; max-height: none; container-type: inline-size; break-inside: auto; }
+  :host([height]) { min-height: 0; max-height: none; }
+  :host([data-steps]) { --more: 0px; display: grid; grid-template: minmax(0, 1fr) / minmax(0, 1fr); aspect-ratio: auto; height: auto; min-height: var(--least-height, 0); max-height: none; container-type: inline-size; }
+  :host([data-steps="tall"]) { --more: 200px; }
+  :host([data-steps]) :is(slot, .figure) { display: block; grid-area: 1 / 1; height: calc(var(--story-height, 620px) + var(--more)); min-height: 100%; max-height: 100%; }
+  @container (width < 600px) { slot, .figure { --story-height: 640px; } }
   :host([hidden]) { display: none; }
   ::slotted(:is(img, picture)) { display: block; max-width: 100%; max-height: 100%; }
   ::slotted(svg) { display: block; width: 100%; height: 100%; }`);
@@ -151,7 +157,7 @@ class RingsideFigure extends HTMLElement {
       this.#seen = this.#figure;
       // A paused figure must also be drawn again when its picture gets more or less room.
       this.#size.disconnect();
-      this.#size.observe(this.shadowRoot.querySelector("canvas") ?? this);
+      this.#size.observe(this.shadowRoot.querySelector(".figure-canvas") ?? this);
       this.#begin(this.#figure);
     });
   }
@@ -239,6 +245,9 @@ class RingsideFigure extends HTMLElement {
 
   /** Takes the attributes from the text of a block. */
   setBlock(kind, text) {
+    // A story takes its height at once, so that the page doesn't jump when the program arrives.
+    if (kind === "ringside" && /^\s*step:/m.test(text)) this.dataset.steps = /^\s*view:\W*(copies|messages)/m.test(text) ? "tall" : "";
+    else delete this.dataset.steps;
     // Both programs read blocks. This guess only saves the download of the other one.
     const applied = load(/^\s*(ring:|step:|mode:|view:\s*[^r\s])/m.test(text) ? "player" : "ring").then(({ readBlock }) => {
       if (this.#block.applied !== applied) return;

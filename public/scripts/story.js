@@ -2,149 +2,25 @@
 // of what a cluster survives.
 
 import "./answer.js";
+import { create, one } from "./dom.js";
+import { Player } from "./player.js";
 
-/** @typedef {{tone: string, text: string, note: string, recovery: string}} Verdict */
-/** @typedef {{style: "plain" | "bold" | "code", text: string}} Span */
-/** @typedef {{label: string, text: string}} RequestError */
 /**
- * @typedef {object} Panel
- * @property {string} name Such as "Step 2, after 90 s".
- * @property {string} source The caption as it is written.
- * @property {Span[]} caption
- * @property {number} seconds
- * @property {string} time Such as "after 90 s", or the author's label.
- * @property {boolean} isNarrow Whether the verdicts fit beside the picture.
- * @property {string} svg
- * @property {Verdict[]} verdicts
- * @property {RequestError[]} errors
- * @property {string} description
+ * @typedef {object} Program
+ * @property {new (text: string, file?: string) => import("./player.js").Run} Player
+ * @property {new (text: string, file?: string) => {advance(milliseconds: number): boolean, stepImages(): string[], free(): void}} Story
+ * @property {() => string} playerMarkup
+ * @property {() => string} playerStylesheet
+ * @property {(text: string) => string} tableSettings
+ * @property {(text: string) => string} tableNote
  */
-/** @typedef {{title: string, cluster: string, notes: string, hasLabels: boolean, panels: Panel[]}} Steps */
-/** @typedef {{advance(milliseconds: number): boolean, steps(width: number): string, free(): void}} Run */
-/** @typedef {{Story: new (text: string, file?: string) => Run, tableSettings(text: string): string, tableNote(text: string): string}} Program */
 
-/** How long a story simulates before the page gets its turn. */
-const SLICE_MILLIS = 12;
+/** For how long a step repeats its motion, so that a page full of stories leaves the CPU alone. */
+const REPEAT_MILLIS = 8000;
+/** The height of a row of cards. */
+const MIN_PICTURE_ROOM = 130;
 
 const sheet = new CSSStyleSheet();
-sheet.replaceSync(`
-  .figure.story:not([hidden]) { display: grid; grid-template-columns: minmax(0, 1fr); }
-  .figure.story { height: auto; gap: 12px; padding: 16px; border: 1px solid var(--line); line-height: 1.35; overflow-wrap: anywhere; }
-  .story-title, .story-notes { color: var(--ink-soft); font-size: 0.875em; }
-  .story .story-title { margin-bottom: -10px; }
-  .story-title:empty, .story-notes:empty, .story-count { display: none; }
-  /* All panels share one cell, so the height is that of the highest. */
-  .story-panels { display: grid; }
-  .story-panel { grid-area: 1 / 1; display: grid; grid-template-columns: minmax(0, 1fr) 204px; gap: 12px; align-content: start; align-items: start; }
-  .story-panel:not(.current) { visibility: hidden; }
-  .story-caption { grid-column: 1 / -1; font-size: 1.0625em; font-weight: 600; }
-  /* Bold words only stand out among lighter ones. */
-  .story-panels:has(.story-caption strong) .story-caption { font-weight: 400; }
-  .story-caption strong { font-weight: 600; }
-  .story code { font-family: ui-monospace, monospace; font-size: 0.92em; }
-  .story-when { float: right; margin: 0.2em 0 0 12px; color: var(--ink-soft); font-size: 0.824em; font-weight: 400; }
-  .story-errors { grid-column: 1 / -1; display: grid; grid-template-columns: auto minmax(0, 1fr); align-items: baseline; gap: 2px 16px; margin: -4px 0 0; padding: 8px 16px; font-size: 0.8125em; background: color-mix(in srgb, var(--ink) 5%, transparent); border-radius: 12px; }
-  .story-errors:empty { display: none; }
-  .story-errors dt { color: var(--bad); font-size: 0.92em; font-weight: 600; }
-  .story-errors dd { margin: 0; }
-  .story-picture svg { display: block; width: 100%; height: auto; }
-  .story-verdicts { list-style: none; background: var(--surface); border: 1px solid var(--line); border-radius: 12px; }
-  .story-verdicts .figure-chip:nth-child(n) { display: flex; min-height: 42px; padding: 4px 12px; gap: 10px; font-size: 0.875em; border-left: 0; }
-  .story-verdicts li + li { border-top: 1px solid var(--line); }
-  .story-verdicts small { display: block; margin-top: 1px; color: var(--ink-soft); font-size: 0.857em; font-weight: 400; }
-  .story-verdicts .no-spare small { color: var(--warn); font-weight: 600; }
-  .story-verdicts .recovered span { color: var(--ink); }
-  .story-verdicts small b { color: var(--good); font-weight: 600; }
-  .story-panel:not(.narrow) { grid-template-columns: minmax(0, 1fr); }
-  .story nav { display: flex; align-items: center; justify-content: space-between; gap: 4px; }
-  .story nav > button { flex: none; min-width: 64px; }
-  .story nav > :last-child { color: var(--accent-ink); background: var(--accent); border-color: var(--accent); }
-  .story nav > [aria-disabled="true"]:nth-child(n) { color: var(--ink-soft); background: none; border-color: var(--line); cursor: default; }
-  .story ol { flex: 0 1 auto; min-width: 0; display: flex; margin: 0; padding: 0; list-style: none; }
-  .story ol li { position: relative; flex: 0 1 108px; width: 108px; min-width: 0; }
-  .story ol li + li::before { content: ""; position: absolute; top: 15px; right: calc(50% + 12px); width: calc(100% - 24px); border-top: 1px solid var(--line-strong); }
-  .story ol button { display: grid; justify-items: center; gap: 2px; width: 100%; min-height: 44px; padding: 3px 0 0; color: var(--ink-soft); font: inherit; font-size: 0.75em; background: none; border: 0; border-radius: 8px; cursor: pointer; white-space: nowrap; }
-  .story ol span { max-width: calc(100% - 2px); font-weight: 400; overflow: hidden; text-overflow: ellipsis; }
-  .story ol span:empty::after { content: "\\a0"; }
-  .story ol b { box-sizing: border-box; width: 24px; line-height: 22px; font-weight: 600; background: var(--surface); border: 1px solid var(--line-strong); border-radius: 50%; }
-  .story ol [aria-current] { color: var(--ink); font-weight: 600; }
-  .story ol [aria-current] b { color: var(--accent-ink); background: var(--accent); border-color: var(--accent); }
-  .story ol .fails b { position: relative; border-color: var(--bad); }
-  .story ol .fails b::after { content: "\\d7" / ""; position: absolute; top: -5px; right: -7px; width: 13px; color: var(--ground); font-size: 11px; line-height: 13px; background: var(--bad); border-radius: 50%; }
-  .story footer { display: flex; flex-wrap: wrap; align-items: baseline; justify-content: space-between; gap: 4px 16px; }
-  .figure.story footer > * { padding: 0; color: var(--ink-soft); font-size: 0.75em; text-align: start; }
-  .story footer .story-notes { width: 100%; }
-  .figure.story footer .figure-link { margin-block: -12px; padding-block: 12px; color: var(--ink); }
-  @container (width < 600px) {
-    .figure.story { padding: 12px; }
-    .story-panel { grid-template-columns: minmax(0, 1fr); gap: 8px; }
-    .story-errors { margin: 0; padding-inline: 12px; column-gap: 10px; }
-    .story ol:has(li:nth-child(6)) span { display: none; }
-    .story nav:has(li:nth-child(9)) { flex-wrap: wrap; }
-    .story nav:has(li:nth-child(9)) ol { order: -1; width: 100%; justify-content: center; }
-  }
-  @container (width < 440px) {
-    .story nav:has(li:nth-child(5)) { flex-wrap: wrap; }
-    .story nav:has(li:nth-child(5)) ol { order: -1; width: 100%; justify-content: center; }
-  }
-  /* A wide picture is far higher than cards. The height then follows the step, with the buttons above to keep their place. */
-  @media screen {
-    .story.mixed .story-title { order: -2; margin: 0; }
-    .story.mixed nav { order: -1; }
-    .story.mixed .story-panel:not(.current) { height: 0; overflow: hidden; }
-  }
-  @media print {
-    .figure.story:not([hidden]), .story-panels { display: block; }
-    .figure.story { border: 0; print-color-adjust: exact; }
-    .story .story-title { margin: 0; color: var(--ink); font-size: 1.0625em; font-weight: 600; }
-    .story-panel:nth-child(n) { visibility: visible; margin-block: 14px; break-inside: avoid; }
-    /* The column of a printed page is narrow, but stacked verdicts would double the pages. */
-    .story-panel.narrow { grid-template-columns: minmax(0, 1fr) 190px; }
-    .story-count { display: inline; color: var(--ink-soft); font-weight: 400; }
-    .story nav, .story-when, .story footer .figure-link { display: none; }
-  }`);
-
-/**
- * As in a running figure, a class without its prefix is also a part.
- * @template {keyof HTMLElementTagNameMap} K
- * @param {K} tag
- * @param {string} className
- * @param {...(Node | string)} children
- */
-const make = (tag, className, ...children) => {
-  const element = document.createElement(tag);
-  element.className = className;
-  element.setAttribute("part", className.replace(/^(figure|story)-/, ""));
-  element.append(...children);
-  return element;
-};
-
-/** @param {Span} span */
-const showSpan = ({ style, text }) => (style === "plain" ? text : make(style === "bold" ? "strong" : "code", "", text));
-
-/** @param {Verdict} verdict */
-const showVerdict = ({ tone, text, note, recovery }) => {
-  const look = { warns: "warn", fails: "bad" }[tone] ?? tone;
-  const ending = recovery ? [", ", make("b", "", recovery)] : [];
-  return make("li", `figure-chip ${look}${recovery ? " recovered" : ""}`, make("span", "", text, " ", make("small", "", note, ...ending)));
-};
-
-/**
- * @param {Panel} panel
- * @param {boolean} hasLabels
- */
-const showPanel = ({ name, caption, time, isNarrow, verdicts, errors }, hasLabels) => {
-  const label = hasLabels && time ? [make("bdi", "story-when", time, " ")] : [];
-  const quotes = errors.flatMap((error) => [make("dt", "", error.label), make("dd", "", make("code", "", error.text))]);
-  return make(
-    "div",
-    isNarrow ? "story-panel narrow" : "story-panel",
-    make("p", "story-caption", ...label, make("span", "story-count", `${name}: `), make("bdi", "", ...caption.map(showSpan))),
-    make("div", "story-picture"),
-    make("ul", "story-verdicts", ...verdicts.map(showVerdict)),
-    make("dl", "story-errors", ...quotes),
-  );
-};
 
 /** The methods that the element calls on a running figure. */
 class Still {
@@ -198,7 +74,7 @@ class Still {
 
 /** A page of What if, in a frame. */
 class Answer extends Still {
-  #note = make("p", "story-notes");
+  #note = create("p", {});
 
   /**
    * @param {HTMLElement} host
@@ -243,15 +119,15 @@ class Experiment extends Answer {
   }
 }
 
+/** The player, in a figure. */
 class Story extends Still {
-  /** @type {Run | undefined} */
-  #run;
-  /** @type {Panel[]} */
-  #panels = [];
-  #index = 0;
-  #width = 0;
-  #link;
-  #status = make("p", "unseen");
+  #player;
+  #root;
+  #dialog = create("dialog", {});
+  /** What is printed in place of the player. */
+  #images = create("div", { className: "printed" });
+  #paintImages;
+  #isReady = false;
 
   /**
    * @param {HTMLElement} host
@@ -261,117 +137,121 @@ class Story extends Still {
    * @param {string} site
    */
   constructor(host, program, text, file, site) {
-    const run = new program.Story(text, file);
-    super(host, make("div", "figure story"));
-    this.#run = run;
-    this.#link = site && !file ? `${site}embed/index.html#${new URLSearchParams({ block: text })}` : "";
-    this.#status.role = "status";
-    this.container.addEventListener("keydown", ({ key }) => {
-      if (key === "ArrowLeft" || key === "ArrowRight") this.#choose(this.#index + (key === "ArrowLeft" ? -1 : 1));
-    });
+    const run = new program.Player(text, file);
+    super(host, create("div", { className: "figure story starting" }));
+    if (!sheet.cssRules.length) sheet.replaceSync(program.playerStylesheet());
     host.shadowRoot?.adoptedStyleSheets.push(sheet);
-    setTimeout(() => this.#simulate(SLICE_MILLIS));
-  }
-
-  /** @param {number} milliseconds */
-  #simulate(milliseconds) {
-    if (!this.#run || this.#panels.length) return;
-    try {
-      if (!this.#run.advance(milliseconds)) return void setTimeout(() => this.#simulate(SLICE_MILLIS));
-      this.#build(JSON.parse(this.#run.steps(440)));
-      this.show(this.host.getAttribute("step"));
-    } catch (error) {
-      const message = error instanceof Error ? error.message : String(error);
-      this.container.replaceChildren(Object.assign(make("p", ""), { role: "alert", textContent: `This figure does not run. ${message}` }));
-      this.tell("error", { message });
-    }
+    const root = (this.#root = create("div", { className: "player", innerHTML: program.playerMarkup() }));
+    this.container.part.add("figure");
+    this.container.append(root, this.#dialog, this.#images);
     this.container.hidden = false;
-    this.tell("ready", { at: this.now() });
-    this.#drawCards();
-  }
+    // A screen reader would otherwise read out every story while the page loads.
+    const announcements = [...root.querySelectorAll("[role=status]")];
+    announcements.forEach((region) => (region.ariaLive = "off"));
 
-  /** @param {Steps} steps */
-  #build({ title, cluster, notes, hasLabels, panels }) {
-    this.#panels = panels;
-    this.container.classList.toggle("mixed", new Set(panels.map(({ isNarrow }) => isNarrow)).size > 1);
-    /**
-     * @param {HTMLButtonElement} button
-     * @param {() => number} target
-     */
-    const leadTo = (button, target) => Object.assign(button, { type: "button", onclick: () => this.#choose(target()) });
-    const numbers = panels.map(({ caption, time, verdicts }, index) => {
-      const failures = verdicts.filter(({ tone }) => tone === "fails").map(({ text }) => ` ${text}.`);
-      const button = make("button", "story-step", make("b", "", String(index + 1)), " ", make("span", "", time));
-      // Voice control finds a button by its visible text, so the name has that in one piece.
-      button.ariaLabel = `Step ${index + 1}${time && `, ${time}`}: ${caption.map(({ text }) => text).join("")}${failures.join("")}`;
-      button.classList.toggle("fails", failures.length > 0);
-      return make("li", "", leadTo(button, () => index));
+    this.#player = new Player(root, {
+      repeatMillis: REPEAT_MILLIS,
+      onChoose: () => {
+        announcements.forEach((region) => (region.ariaLive = null));
+        this.#reportStep();
+      },
+      onSettle: () => this.#reveal(),
+      onFail: (message) => {
+        this.container.replaceChildren(create("p", { role: "alert" }, `This figure does not run. ${message}`));
+        this.tell("error", { message });
+        this.#reveal();
+      },
     });
-    const back = leadTo(make("button", "figure-button", "Back"), () => this.#index - 1);
-    const next = leadTo(make("button", "figure-button", "Next"), () => this.#index + 1);
-    const link = Object.assign(make("a", "figure-link", "Open in Ringside"), { href: this.#link, target: "_blank", rel: "noopener", hidden: !this.#link });
+    root.addEventListener("keydown", (event) => this.#player.handleKey(event));
+    this.#dialog.ariaLabel = this.#player.open(run).title || "A story";
+    this.#player.goTo(this.#indexOf(host.getAttribute("step")));
+    this.#offerLinks(site && !file ? site : "", text);
 
-    this.container.append(
-      make("p", "story-title", title),
-      make("div", "story-panels", ...panels.map((panel) => showPanel(panel, hasLabels))),
-      Object.assign(make("nav", "story-steps", back, make("ol", "", ...numbers), next), { ariaLabel: "Steps" }),
-      make("footer", "", make("p", "figure-cluster", `Simulated: ${cluster}`), link, make("p", "story-notes", notes)),
-      this.#status,
-    );
+    this.#paintImages = () => {
+      const story = new program.Story(text, file);
+      story.advance(Infinity);
+      // The program has escaped all text in them.
+      this.#images.innerHTML = story.stepImages().join("");
+      story.free();
+    };
   }
 
-  #drawCards() {
-    const pictures = [...this.container.querySelectorAll(".story-picture")];
-    const width = (this.container.querySelector(".narrow .story-picture") ?? pictures[0])?.clientWidth;
-    if (!this.#run || !width || width === this.#width) return;
-    this.#width = width;
-    /** @type {Steps} */
-    const { panels } = JSON.parse(this.#run.steps(width));
-    // The program has escaped all text in them.
-    pictures.forEach((picture, index) => (picture.innerHTML = panels[index].svg));
+  /**
+   * @param {string} site Empty if no site can open the story.
+   * @param {string} block
+   */
+  #offerLinks(site, block) {
+    const root = this.#root;
+    Object.assign(one(root, "#open", HTMLAnchorElement), { href: `${site}embed/index.html#${new URLSearchParams({ block })}`, hidden: !site });
+    const enlarge = one(root, "#enlarge", HTMLButtonElement);
+    /** @param {HTMLElement} place */
+    const moveTo = (place) => {
+      const isWindowed = root.classList.toggle("windowed", place === this.#dialog);
+      one(enlarge, "span", HTMLElement).textContent = isWindowed ? "Close" : "Full window";
+      place.prepend(root);
+    };
+    enlarge.addEventListener("click", () => {
+      if (this.#dialog.open) return this.#dialog.close();
+      // A dialog would only fill the frame.
+      if (site && parent !== window) return void open(`${site}present/index.html#${new URLSearchParams({ block, step: String(this.#player.index + 1) })}`, "_blank", "noopener");
+      moveTo(this.#dialog);
+      this.#dialog.showModal();
+      one(root, "#go", HTMLElement).focus();
+    });
+    this.#dialog.addEventListener("close", () => {
+      moveTo(this.container);
+      enlarge.focus({ preventScroll: true });
+    });
   }
 
-  /** @param {number} index */
-  #choose(index) {
-    if (!this.#panels[index]) return;
+  #reveal() {
+    if (this.#isReady) return;
+    this.#isReady = true;
+    this.host.style.removeProperty("--least-height");
+    if (this.#player.run && this.host.hasAttribute("height") && this.#player.pictureRoom < MIN_PICTURE_ROOM) {
+      this.host.style.setProperty("--least-height", `${this.host.offsetHeight + MIN_PICTURE_ROOM - this.#player.pictureRoom}px`);
+    }
+    this.container.classList.remove("starting");
+    this.tell("ready", { at: this.now() });
+  }
+
+  #reportStep() {
+    const { index, steps } = this.#player;
     this.host.setAttribute("step", String(index + 1));
-    this.#status.textContent = this.#panels[index].description;
-    this.tell("step", { step: index + 1, at: this.now(), text: this.#panels[index].source });
+    this.tell("step", { step: index + 1, at: this.now(), text: steps[index].source });
   }
 
   /** @param {string | null} step Its number, from 1. */
+  #indexOf(step) {
+    return Math.max(0, Math.min(this.#player.steps.length, Number.parseInt(step ?? "") || 1) - 1);
+  }
+
+  /** @param {string | null} step */
   show(step) {
-    const last = this.#panels.length - 1;
-    if (last < 0) return;
-    this.#index = Math.max(0, Math.min(last, (Number.parseInt(step ?? "") || 1) - 1));
-    this.container.querySelectorAll(".story-panel").forEach((panel, index) => panel.classList.toggle("current", index === this.#index));
-    this.container.querySelectorAll(".story-step").forEach((button, index) => (button.ariaCurrent = index === this.#index ? "step" : null));
-    // A disabled button would drop the keyboard's focus.
-    const [back, next] = this.container.querySelectorAll("nav > button");
-    back.ariaDisabled = String(this.#index === 0);
-    next.ariaDisabled = String(this.#index === last);
+    if (this.#indexOf(step) !== this.#player.index) this.#player.goTo(this.#indexOf(step));
   }
 
   now() {
-    return this.#panels[this.#index]?.seconds ?? 0;
+    return this.#player.steps[this.#player.index].seconds;
   }
 
   /** @param {boolean} isOnDark */
   restyle(isOnDark) {
     this.container.dataset.theme = this.themeOn(isOnDark);
-    // The cards' height follows their width, which must not change the element while its size is being observed.
-    requestAnimationFrame(() => this.#drawCards());
+  }
+
+  /** @param {(element: Element, property: string) => string} read */
+  recolour(read) {
+    this.#player.recolour((property) => read(this.container, property));
   }
 
   print() {
-    this.container.dataset.theme = "light";
-    this.#simulate(Infinity);
+    if (this.#player.run && !this.#images.hasChildNodes()) this.#paintImages();
   }
 
   free() {
     super.free();
-    this.#run?.free();
-    this.#run = undefined;
+    this.#player.free();
   }
 }
 

@@ -4,6 +4,7 @@ import { offerSnippets, preload } from "./answer-page.js";
 import { messageOf, one } from "./dom.js";
 import "./files-bar.js";
 import { apply, follow, keepExample, ownFiles, revealAnswer, setPart, settings, state } from "./page-state.js";
+import { storeOwnTour } from "./tab-files.js";
 import { ask, lazyWorker } from "./workers.js";
 
 /** @param {string} id */
@@ -28,7 +29,7 @@ const update = async () => {
   element("try").setAttribute("href", `try.html${state.trial ? `#${new URLSearchParams({ settings: state.settings })}` : ""}`);
   try {
     const worker = await simulator();
-    /** @type {{html: Record<string, string>, rows?: unknown[], share?: Record<string, string>}} */
+    /** @type {{html: Record<string, string>, rows?: unknown[], share?: Record<string, string>, tour?: string | null}} */
     let step = { html: {} };
     while (!step.share) {
       step = await ask(worker, { ...request, rows: step.rows });
@@ -36,6 +37,7 @@ const update = async () => {
       for (const [id, content] of Object.entries(step.html)) setPart(id, content);
       revealAnswer();
     }
+    if (state.whose === "files" && !state.trial) storeOwnTour(step.tour ?? "");
     offerSnippets({ ...step.share, markdown: step.share.markdown + (ownFiles()?.markdown ?? "") });
     element("open-share").removeAttribute("disabled");
   } catch (error) {

@@ -15,7 +15,7 @@
  * @property {Record<string, string>} html The list of files and the findings, by ID.
  * @property {string} markdown The findings.
  */
-/** @typedef {"cluster" | "outline" | "files" | "aside" | "namespace" | "ring"} Entry The first is a `TabCluster` (crates/features/simulator/src/setup/tab_cluster.rs). */
+/** @typedef {"cluster" | "outline" | "files" | "aside" | "namespace" | "ring" | "tour"} Entry The first is a `TabCluster` (crates/features/simulator/src/setup/tab_cluster.rs). */
 
 const isEmbedded = "embedded" in document.documentElement.dataset;
 /** @type {Map<Entry, string>} */
@@ -55,6 +55,15 @@ export const loadTab = () => JSON.parse(load("files") || "null");
 
 /** The cluster from the reader's files and answers, without any trial, as a query string. It is empty if there is none. */
 export const loadOwnCluster = () => new URLSearchParams(load("cluster")).get("own") ?? "";
+
+/** @param {string} block The tour of the reader's own cluster. */
+export const storeOwnTour = (block) => store("tour", String(new URLSearchParams({ cluster: loadOwnCluster(), block })));
+
+/** It is empty once the tab has another cluster. */
+export const loadOwnTour = () => {
+  const stored = new URLSearchParams(load("tour"));
+  return (loadOwnCluster() && stored.get("cluster") === loadOwnCluster() && stored.get("block")) || "";
+};
 
 /** @type {Entry[]} */
 const OF_FILES = ["cluster", "outline", "files"];

@@ -106,14 +106,24 @@ const lesson = async (tab) => {
   await tab.getByText(/Goal reached.*: queries fail/).waitFor();
 };
 
-/** The page still has all its text, and the manual's first block runs in the page's theme. */
+/** The page still has all its text, and the manual's blocks run in the page's theme. Its stories move nothing. */
 const runbook = async (tab, theme) => {
   // Docusaurus replaces its code blocks when it takes over, and their figures start again.
   await tab.locator("html:not([data-has-hydrated=false])").waitFor();
-  const story = tab.locator("ringside-figure[data-kind=story]");
-  await story.evaluate((element) => element.scrollIntoView());
-  await story.locator(`.story[data-theme=${theme}] li:nth-child(3) .story-step`).click();
-  await story.locator(".current").getByText("Pushes fail").waitFor();
+  const stories = tab.locator("ringside-figure[data-kind=story]");
+  const layout = () => stories.evaluateAll((all) => all.map((story) => `${story.offsetTop}+${story.offsetHeight}`).join());
+  await stories.nth(2).waitFor();
+  const before = await layout();
+  for (const story of await stories.all()) {
+    await story.evaluate((element) => element.scrollIntoView({ block: "center", behavior: "instant" }));
+    await story.locator(`.story[data-theme=${theme}] #steps li:nth-child(3) button`).click();
+    await story.locator("#verdicts").getByText("Pushes fail").waitFor();
+  }
+  if (before !== (await layout()) || !/^(\d+\+620,?){3}$/.test(before)) throw new Error(`the stories moved from ${before} to ${await layout()}`);
+  const scrolled = await tab.evaluate(() => scrollY);
+  await stories.last().locator("canvas").hover();
+  await tab.mouse.wheel(0, -100);
+  await tab.waitForFunction((from) => scrollY < from, scrolled);
 
   const figure = tab.locator("ringside-figure[zones]");
   await figure.evaluate((element) => element.scrollIntoView());
@@ -178,8 +188,9 @@ try {
   run("npm", "install", "--no-audit", "--no-fund", "--silent", "--prefix", "sites", ...SITE_TOOLS);
   run("python3", "-m", "venv", "sites/python");
   run("sites/python/bin/pip", "install", "--quiet", "--no-compile", ...PYTHON_TOOLS);
+  const [story] = blocks.match(/^```ringside\n.*?^```\n/ms);
   const settings = readFileSync("examples/embedding/mkdocs.yml", "utf8").replaceAll("http://localhost:8080/", packed);
-  for (const site of describeSites(`${packed}blocks.js`, blocks, settings)) {
+  for (const site of describeSites(`${packed}blocks.js`, `${story}\n${story}\n${blocks}`, settings)) {
     const [cwd, address] = [join(root, "sites", site.name), await serve(`sites/${site.name}/out`)];
     for (const [name, text] of Object.entries(site.files)) {
       mkdirSync(dirname(join(cwd, name)), { recursive: true });
@@ -189,6 +200,9 @@ try {
     await works(`${site.name}, loaded directly`, address + site.runbook, async (tab) => {
       await tab.waitForLoadState("networkidle");
       await runbook(tab, "light");
+      await tab.pdf();
+      const printed = await tab.locator("ringside-figure .printed svg").count();
+      if (printed !== 9) throw new Error(`${printed} of 9 steps were printed`);
       await lesson(tab);
       await tab.locator(site.themeSwitch).click();
       await runbook(tab, "dark");

@@ -104,7 +104,7 @@ fn a_figure_of_an_essay_fits_a_low_iframe_and_asks_for_more_room() {
 fn the_manual_shows_its_blocks_as_figures_and_offers_the_package() {
     let site = Site::start();
     let page = Page::open(&format!("{}manual/embedding.html", site.address), Screen::DESKTOP);
-    page.wait_for_text("ringside-figure >> .story-verdicts", "Pushes work");
+    page.wait_for_text("ringside-figure >> #verdicts", "Pushes work");
     let first_bytes = "return fetch(document.querySelector('a[href$=\".tgz\"]').href)
         .then((response) => response.arrayBuffer()).then((bytes) => [...new Uint8Array(bytes, 0, 2)])";
     assert_eq!(page.eval(first_bytes, &[]), json!([0x1f, 0x8b]));

@@ -1,5 +1,6 @@
 //! Tests the Embed page, and the stories that it exports.
 
+use ringside_engine::base::query;
 use serde_json::json;
 
 use super::embedding::serve_host_page;
@@ -7,8 +8,8 @@ use crate::page::{Page, Screen};
 use crate::server::Site;
 use crate::site::accessibility::assert_no_violation;
 
-const CAPTION: &str = "ringside-figure >> .current .story-caption";
-const VERDICTS: &str = "ringside-figure >> .current .story-verdicts";
+const CAPTION: &str = "ringside-figure >> #headline";
+const VERDICTS: &str = "ringside-figure >> #verdicts";
 
 fn block(page: &Page) -> String {
     page.eval("return document.querySelector('#block').value", &[]).as_str().unwrap().to_owned()
@@ -36,7 +37,7 @@ fn values_become_a_story_and_back_undoes_that() {
     page.fill("#values", include_str!("../../fixtures/clusters/one-pod.yaml"));
     page.click("#mine [value=read]");
     page.wait_for_text(CAPTION, "The pod is running.");
-    page.click("ringside-figure >> nav > button:last-child");
+    page.click("ringside-figure >> #go");
     page.wait_for_text(VERDICTS, "All stored logs are lost");
     page.wait_for_text("#mirror .current", "Its node and disk are lost");
 
@@ -56,7 +57,7 @@ fn a_mistake_keeps_the_last_figure_and_the_table_is_exported_as_a_table() {
     page.wait_for_text(CAPTION, "All pods are running.");
     page.fill("#block", &block(&page).replace("kill loki-write-1", "kill loki-write-3"));
     page.wait_for_text("#mistake", "Line 11");
-    page.wait_for_text("ringside-figure >> .story-title", "If two write pods crash");
+    page.wait_for_text("ringside-figure >> #title", "If two write pods crash");
     assert_eq!(page.count("#export fieldset:disabled"), 1);
 
     page.fill("#block", "```ringside\ningesters: 3\nstep: S3 is down.\ndo: stop the store\n```\n");
@@ -92,13 +93,35 @@ fn a_story_keeps_its_captions_as_text_and_its_height_under_a_strict_policy_and_p
     let height = || page.eval("return document.querySelector('ringside-figure').offsetHeight", &[]);
     page.wait_for_text(VERDICTS, "Pushes work");
     let first_height = height();
-    page.click("ringside-figure >> nav > button:last-child");
+    page.click("ringside-figure >> #go");
     page.wait_for_text(CAPTION, "<img src=x> \"磁盘\" & long");
     assert_eq!(height(), first_height);
 
     let pdf = page.devtools("Page.printToPDF", json!({}))["data"].take();
     let page_count = page.eval("return atob(arguments[0]).match(/\\/Type \\/Page\\b/g).length", &[pdf]);
     assert!(matches!(page_count.as_u64(), Some(1 | 2)), "{page_count}");
+    page.assert_console_is_clean();
+}
+
+#[test]
+fn templates_go_on_with_the_cluster_of_a_colleagues_story_and_one_is_its_tour() {
+    let story = "mode: single-binary\ningesters: 5\nstorage: object-store\nunready-pods: on\nstep: Ours.";
+    let site = Site::start();
+    let page = Page::open(
+        &format!("{}embed/index.html#{}", site.address, query::encode([("block", story)])),
+        Screen::DESKTOP,
+    );
+    page.wait_for_text(CAPTION, "Ours.");
+
+    page.click("#templates [data-name=tour]");
+    page.wait_for_text(CAPTION, "This is a Loki cluster.");
+    page.wait_for_text("#templates [aria-current]", "A tour of your cluster");
+    assert!(
+        block(&page).contains("ingesters: 5\n") && block(&page).contains("chapter: Gossip\n"),
+        "{}",
+        block(&page)
+    );
+    assert!(copy(&page, "html").is_ascii());
     page.assert_console_is_clean();
 }
 

@@ -3,6 +3,7 @@
 mod docs;
 mod editor;
 pub(crate) mod embedding;
+mod story;
 mod stream;
 
 use serde_json::{Value, json};
@@ -165,5 +166,56 @@ fn the_pods_view_describes_its_cards_and_the_keyboard_kills_one() {
     page.wait_until("a killed pod", |page| {
         eval_on_figure(page, &format!("{CANVAS}.ariaLabel.includes('loki-0, Killed')")) == true
     });
+    page.assert_console_is_clean();
+}
+
+#[test]
+fn with_all_controls_a_dead_pod_can_be_forgotten_by_keyboard() {
+    let site = Site::start();
+    let page = Page::open(&site.address, Screen::DESKTOP);
+    add_figure(
+        &page,
+        json!({ "ingesters": "4", "do": "kill ingester-0; wait 70s", "play": "click", "controls": "full" }),
+    );
+    eval_on_figure(&page, "figure.shadowRoot.querySelector('canvas').focus()");
+    page.press("ArrowRight");
+    page.press("Enter");
+    page.wait_for_text("#under-test >> .figure-menu :focus", "Start");
+    page.press("Tab");
+    page.press("Enter");
+
+    page.wait_until("the entry is gone", |page| {
+        eval_on_figure(page, "figure.ask('state ingester-0')") == "no entry"
+    });
+    page.assert_console_is_clean();
+}
+
+#[test]
+fn the_home_figure_moves_while_its_time_stands_still_until_the_reader_pauses_or_acts() {
+    const PLAY_BUTTON: &str = "ringside-figure >> [data-action=play]";
+    const IS_MOVING: &str =
+        "const canvas = document.querySelector('ringside-figure').shadowRoot.querySelector('canvas');
+        const before = canvas.toDataURL();
+        return new Promise((done) => setTimeout(() => done(canvas.toDataURL() !== before), 300))";
+
+    let site = Site::start();
+    let page = Page::open(&site.address, Screen::DESKTOP);
+    let now = || page.eval("return document.querySelector('ringside-figure').currentTime", &[]);
+    page.wait_for_text(PLAY_BUTTON, "Pause");
+    let start = now();
+
+    page.click(PLAY_BUTTON);
+    page.wait_for_text(PLAY_BUTTON, "Play");
+    assert_eq!((page.eval(IS_MOVING, &[]), now()), (json!(false), start));
+
+    page.click(PLAY_BUTTON);
+    page.wait_until("the loop plays", |page| {
+        let before = now();
+        page.eval(IS_MOVING, &[]) == true && now() == before
+    });
+    page.click("ringside-figure >> [data-action=next]");
+    page.wait_for_text("ringside-figure >> .figure-sentence", "was killed");
+    let killed_at = now();
+    page.wait_until("time passes", |_| now() != killed_at);
     page.assert_console_is_clean();
 }

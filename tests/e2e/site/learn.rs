@@ -73,8 +73,8 @@ fn the_main_button_of_each_page_leads_through_the_six_parts() {
     page.click(".drill-onward .primary");
     page.wait_until("What if", |page| page.count("#tour a.plays") == 1);
     page.click("#tour a.plays");
-    page.wait_until("the player", |page| page.count("#steps a") > 1);
-    page.click("#steps li:last-child a");
+    page.wait_until("the player", |page| page.count("#steps button") > 1);
+    page.click("#steps li:last-child button");
     page.wait_until("the last step", |page| page.count("#steps li:last-child [aria-current]") == 1);
 
     page.navigate("learn/index.html");

@@ -13,7 +13,7 @@ const CANVAS_DATA_SCRIPT: &str = "return document.querySelector('canvas').toData
 /// Names each part that leaves the window or has to be scrolled. A phone may scroll the ending.
 pub(super) const CUT_OFF_SCRIPT: &str = "
     const mayScroll = innerWidth < 600 ? '#ending' : 'nothing';
-    const parts = document.querySelectorAll('html, main > :not(.unseen), header a, header button, #verdicts li, canvas');
+    const parts = document.querySelectorAll('html, main > :not(.unseen), #stage > *, #bar a, #bar button, #verdicts li, canvas');
     return [...parts].filter((part) => {
         const { left, right, top, bottom } = part.getBoundingClientRect();
         const isOutside = left < 0 || right > innerWidth + 0.5 || top < 0 || bottom > innerHeight + 0.5 && !part.parentElement?.matches(mayScroll);
@@ -59,7 +59,7 @@ fn the_home_page_leads_to_the_tour_which_plays_by_keyboard_and_hands_over_to_sim
     wait_for_step(&page, 1);
     page.press("Enter");
     wait_for_step(&page, 2);
-    page.click("#steps li:nth-child(3) a");
+    page.click("#steps li:nth-child(3) button");
     wait_for_step(&page, 3);
     page.click("#take-over");
     page.wait_for_text("[data-testid=verdict-0]", "fail");
@@ -161,6 +161,7 @@ fn an_author_presents_a_story_whose_html_stays_text_and_a_bad_link_says_what_is_
 
     for (fragment, reason) in [
         (link(&block.replace("kill", "kil")), "Line 7"),
+        (link(&block[..block.len() - 4]), "The link seems to be cut off"),
         (link(block) + "&step=3", "last step is 2"),
         ("step=1".into(), "has no story"),
     ] {

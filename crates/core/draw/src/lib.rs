@@ -9,6 +9,8 @@ pub mod camera;
 mod cluster;
 pub mod copies;
 pub mod geometry;
+pub mod gossip;
+pub mod heartbeat;
 mod interaction;
 pub mod palette;
 pub mod pods;

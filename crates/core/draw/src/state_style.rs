@@ -3,7 +3,7 @@
 use ringside_engine::dskit::ring::DisplayedState;
 
 /// A sort key that puts the worst state first: UNHEALTHY, then the transitional states, then ACTIVE.
-pub(crate) const fn severity_rank(state: DisplayedState) -> u8 {
+pub const fn severity_rank(state: DisplayedState) -> u8 {
     match state {
         DisplayedState::Unhealthy => 0,
         DisplayedState::LEAVING => 1,

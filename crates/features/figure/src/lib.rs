@@ -10,9 +10,12 @@ pub mod block;
 pub mod claim;
 mod entries;
 mod goal;
+mod gossip;
+pub mod idle_loop;
 mod options;
 pub mod player;
 mod probe;
+pub mod rehearsal;
 pub mod rest;
 pub mod spec;
 mod status;
@@ -33,14 +36,17 @@ pub use options::{Autoplay, FigureControls, FigureOptionsError};
 pub use probe::{FigureProbe, FigureProbeError};
 use ringside_cluster::shape::presets::DESCRIBED_NAME;
 use ringside_draw::geometry::{Point, Size};
+use ringside_draw::pods::strip::PodStrip;
 use ringside_draw::ring::RingView;
 use ringside_draw::scene::Scene;
+use ringside_draw::sheet::Verdict;
 use ringside_draw::snapshot::{Milestone, ProcessState};
 use ringside_draw::{Hover, Interaction};
 use ringside_engine::base::text::join_sentences;
 use ringside_engine::base::time::Instant;
 use ringside_engine::loki::Labels;
 use ringside_engine::loki::service::Availability;
+use ringside_engine::sim::experiment::rolling_update::RequestKind;
 use ringside_engine::sim::{Command, GoDuration, Pod, Simulation, TimedCommand};
 use ringside_simulator::narration::summary::Stretch;
 use ringside_simulator::narration::{describe_activity, narrate};
@@ -120,6 +126,32 @@ impl Figure {
         let mut stretch = Stretch::new(self.branch(), &self.diagram, start);
         self.annotations().qualify(&mut stretch, start, self.now());
         stretch
+    }
+
+    /// For a story's step from `start` to this instant. `step_ends` are those of its run, up to its own.
+    pub(crate) fn list_verdicts(
+        &self,
+        start: Instant,
+        mut step_ends: impl Iterator<Item = Instant>,
+    ) -> Vec<Verdict> {
+        let stretch = self.stretch(start);
+        let has_failed_at = |end| {
+            let moment = self.branch().record().moment_at(end);
+            end < self.now() && moment.level(RequestKind::Pushes).has_failures()
+        };
+        // A label may stand for a week, and the run only has its minutes.
+        if self.annotations().hides_ages && (stretch.ends_in_outage() || step_ends.any(has_failed_at)) {
+            stretch.verdicts_after_long_outage()
+        } else {
+            stretch.verdicts()
+        }
+    }
+
+    /// The pods at this instant, and what they have gone through since `start`.
+    pub(crate) fn cards(&self, start: Instant) -> PodStrip {
+        let mut strip = self.stretch(start).cards();
+        self.annotations().relabel(&mut strip.tiles, self.now());
+        strip
     }
 
     pub(crate) const fn annotations(&self) -> &Annotations {

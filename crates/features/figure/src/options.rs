@@ -11,6 +11,8 @@ pub enum Autoplay {
     Visible,
     /// When the user clicks.
     Click,
+    /// When the user acts. A loop plays until then, and whenever the figure rests.
+    Loop,
 }
 
 /// The controls that a figure offers besides clicks in the diagram.

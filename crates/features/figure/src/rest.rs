@@ -28,6 +28,9 @@ impl Default for Rest {
 }
 
 impl Rest {
+    /// The figure rests at once if its story is over.
+    pub const DUE: Self = Self::Counting(EPILOGUE);
+
     pub fn after_frame(&mut self, figure: &mut Figure, elapsed: Duration) {
         let Self::Counting(quiet_for) = self else { return };
         *quiet_for =

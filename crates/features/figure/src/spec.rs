@@ -66,6 +66,7 @@ impl FigureSpec {
         let parse_play = |text: &str| match text {
             "visible" => Some(Autoplay::Visible),
             "click" => Some(Autoplay::Click),
+            "loop" => Some(Autoplay::Loop),
             _ => None,
         };
         let parse_controls = |text: &str| match text {
@@ -99,7 +100,8 @@ impl FigureSpec {
             follow,
             speed: parse_attribute("speed", &attribute, "a number from 0.01 to 1000", parse_speed)?
                 .unwrap_or(Speed::REAL_TIME),
-            play: parse_attribute("play", &attribute, "visible or click", parse_play)?.unwrap_or_default(),
+            play: parse_attribute("play", &attribute, "visible, click or loop", parse_play)?
+                .unwrap_or_default(),
             controls: parse_attribute("controls", &attribute, "full, few, time or none", parse_controls)?
                 .unwrap_or_default(),
             annotations: Annotations::default(),

@@ -1,26 +1,28 @@
 //! `Storyboard`: runs a block to the end of each step, and keeps a panel for it. A block without steps is one picture.
 
+use std::ops::Range;
 use std::time::Duration;
 
 use ringside_change::outcome::EventOutcome;
-use ringside_draw::geometry::{Point, Size};
+use ringside_draw::geometry::Size;
 use ringside_draw::palette::Role;
 use ringside_draw::scene::Scene;
 use ringside_draw::sheet::{
-    Content, MARGIN, Picture, RING_SIZE, RequestError, Sheet, SheetStep, Verdict, WIDTH, describe_symbols,
+    Content, MARGIN, Picture, RING_SIZE, RequestError, Sheet, SheetStep, Tone, WIDTH, describe_symbols,
 };
-use ringside_draw::svg::{SvgColours, render_svg};
-use ringside_draw::wrapping::{Span, SpanStyle};
 use ringside_engine::base::text::{capitalize, join_sentences};
 use ringside_engine::base::time::{DurationStyle, Instant};
 use ringside_engine::sim::Simulation;
+use ringside_simulator::narration::quotes::{QuoteKind, quote_join};
 use ringside_simulator::narration::summary::list_cluster_traits;
-use serde_json::{Value, json};
 
 use super::Figure;
+use super::block::parts::{Drawing, StepPicture};
 use super::block::reset::StoryRun;
 use super::block::step::StoryStep;
+use super::block::warning::{Doubt, Warning};
 use super::block::{BlockError, FigureBlock};
+use super::gossip::Gossip;
 use super::still::{default_size, end_sentence, join_distinct, paint_captioned, paint_still};
 use super::views::find_view;
 
@@ -39,11 +41,9 @@ pub struct Storyboard {
     pub panels: Vec<Panel>,
     /// What the run assumes or leaves out, and what qualifies a verdict.
     notes: String,
-    may_have_long_outage: bool,
 }
 
 pub struct Panel {
-    elapsed: Duration,
     /// The stopwatch, or else the author's label, which may be empty.
     pub clock: String,
     /// Of the whole step.
@@ -69,7 +69,6 @@ impl Storyboard {
             run_index: 0,
             labelled_time: None,
             panels: Vec::new(),
-            may_have_long_outage: false,
         })
     }
 
@@ -108,15 +107,9 @@ impl Storyboard {
             ));
         }
 
+        let content = self.paint_content(index, step_time.start)?;
         let step = &self.steps[index];
-        let view = step.picture.map(|picture| picture.name()).or(self.view.as_deref());
-        let picture = view.map(|view| paint_step(view, &mut self.figure)).transpose()?;
         let stretch = self.figure.stretch(step_time.start);
-        let content = picture.map(Content::View).unwrap_or_else(|| {
-            let mut strip = stretch.cards();
-            self.figure.annotations().relabel(&mut strip.tiles, now);
-            Content::Cards(strip)
-        });
         for note in stretch.notes() {
             self.notes = join_distinct(&self.notes, &note);
         }
@@ -128,26 +121,62 @@ impl Storyboard {
             (None, Duration::ZERO) => "at the start".to_owned(),
             (None, _) => format!("after {}", describe_time(elapsed)),
         };
-        // A label may stand for a week, and the run only has its minutes.
-        self.may_have_long_outage |= label.is_some() && stretch.ends_in_outage();
-        let verdicts =
-            if self.may_have_long_outage { stretch.verdicts_after_long_outage() } else { stretch.verdicts() };
+        let run = &self.runs[self.run_index];
+        let step_ends = (run.steps.start..=index).map(|step| run.time_of(step).end);
+        let verdicts = self.figure.list_verdicts(step_time.start, step_ends);
+        let mut errors = stretch.errors();
+        if step.drawing.is_some_and(|drawing| drawing.picture == StepPicture::Gossip)
+            && let Some(quote) = quote_join(self.figure.branch(), step_time.start)
+            && quote.kind == QuoteKind::FailedJoin
+        {
+            errors.insert(0, RequestError { label: "Log line", text: quote.text });
+        }
         self.panels.push(Panel {
-            elapsed,
             clock: label.unwrap_or_else(|| (Instant::START + elapsed).format_stopwatch(0)),
             outcome: stretch.outcome,
             shown: SheetStep {
+                new_run: self.describe_new_run(index),
                 caption: step.caption.spans(),
                 time,
                 content,
                 verdicts,
-                errors: stretch.errors(),
+                errors,
             },
         });
         if self.has_time_labels() {
             *self.labelled_time.get_or_insert_default() += step_time.end.since(step_time.start);
         }
         self.begin_step(index + 1)
+    }
+
+    fn paint_content(&mut self, index: usize, start: Instant) -> Result<Content, BlockError> {
+        let step = &self.steps[index];
+        let view = match step.drawing {
+            // Parts only reduce the player's picture, so they leave an image its cards.
+            Some(Drawing { picture: StepPicture::Pods, is_named: false }) if self.view.is_none() => None,
+            Some(Drawing { picture: StepPicture::Gossip, .. }) => {
+                return Ok(Content::View(paint_gossip(step, &self.figure)));
+            }
+            Some(drawing) => Some(drawing.picture.name()),
+            None => self.view.as_deref(),
+        };
+        Ok(match view {
+            Some(view) => Content::View(paint_step(view, &mut self.figure)?),
+            None => Content::Cards(self.figure.cards(start)),
+        })
+    }
+
+    /// It names the cluster if the heading has another.
+    fn describe_new_run(&self, index: usize) -> Option<String> {
+        let step = &self.steps[index];
+        let run = match step.describe_changes() {
+            Some(changes) if index == 0 => format!("A run with {changes}"),
+            Some(changes) => format!("A new run, with {changes}"),
+            None if step.is_reset() && index > 0 => "A new run".to_owned(),
+            None => return None,
+        };
+        let cluster = list_cluster_traits(self.figure.simulation());
+        Some(if cluster == self.cluster { run } else { format!("{run}: {}", cluster.join(" · ")) })
     }
 
     fn begin_step(&mut self, index: usize) -> Result<(), BlockError> {
@@ -158,7 +187,6 @@ impl Storyboard {
             self.figure = start_run(next)?;
             self.notes = join_distinct(&self.notes, &self.figure.caption_with_assumptions(""));
             self.run_index += 1;
-            self.may_have_long_outage = false;
         }
         Ok(())
     }
@@ -184,13 +212,37 @@ impl Storyboard {
             return paint_captioned(view, &mut self.figure, default_size(view), &self.title);
         }
 
+        Ok(self.paint_steps(0..self.panels.len(), width, self.describe()))
+    }
+
+    /// That image cut into one for each step, so that a printer can break a page between them.
+    pub fn paint_each_step(&self) -> Vec<Picture> {
+        let paint = |index| self.paint_steps(index..index + 1, None, self.describe_step(index));
+        (0..self.panels.len()).map(paint).collect()
+    }
+
+    fn paint_steps(&self, indices: Range<usize>, width: Option<f64>, alternative: String) -> Picture {
         let steps = self.shown_steps();
-        let widths = steps.iter().map(|step| step.content.min_sheet_width());
+        let widths = steps[indices.clone()].iter().map(|step| step.content.min_sheet_width());
         let mut sheet = Sheet::new(widths.fold(width.unwrap_or(WIDTH), f64::max), Role::Ground);
-        sheet.add_heading(&self.title, "", &capitalize(&self.describe_cluster()));
-        sheet.add_steps(&steps);
-        sheet.add_notes(&self.footnotes());
-        Ok(sheet.finish(self.describe()))
+        if indices.start == 0 {
+            sheet.add_heading(&self.title, "", &capitalize(&self.describe_cluster()));
+        }
+        indices.clone().for_each(|index| sheet.add_step(&steps, index));
+        if indices.end == steps.len() {
+            sheet.add_notes(&self.footnotes());
+        }
+        sheet.finish(alternative)
+    }
+
+    /// The steps whose verdicts are milder than their headline.
+    pub fn list_warnings(&self) -> Vec<Warning> {
+        let check = |(step, panel): (&StoryStep, &Panel)| {
+            let failures = [0, 1].map(|kind| panel.shown.verdicts[kind].tone == Tone::Fails);
+            let requests = step.caption.find_unmet_claim(failures)?;
+            Some(Warning { line: step.line, doubt: Doubt::MilderStatus(requests) })
+        };
+        self.steps.iter().zip(&self.panels).filter_map(check).collect()
     }
 
     /// At the end of the last step that is done.
@@ -214,16 +266,11 @@ impl Storyboard {
         format!("The times are labels: the simulation covers {time}.")
     }
 
-    /// Such as `Step 2, after 90 s`.
-    fn name_step(&self, index: usize) -> String {
-        match &*self.panels[index].shown.time {
-            "" => format!("Step {}", index + 1),
-            time => format!("Step {}, {time}", index + 1),
-        }
-    }
-
     fn describe_step(&self, index: usize) -> String {
-        format!("{}: {}", self.name_step(index), self.panels[index].shown.describe())
+        let shown = &self.panels[index].shown;
+        let new_run = if index > 0 && shown.new_run.is_some() { ", in a new run" } else { "" };
+        let separator = if shown.time.is_empty() { "" } else { ", " };
+        format!("Step {}{new_run}{separator}{}: {}", index + 1, shown.time, shown.describe())
     }
 
     fn describe(&self) -> String {
@@ -232,33 +279,6 @@ impl Storyboard {
         sentences.extend((0..self.panels.len()).map(|index| self.describe_step(index)));
         sentences.push(self.describe_length());
         join_sentences(sentences.iter().map(String::as_str))
-    }
-
-    /// What `public/scripts/story.js` shows. `width` is the room for the cards.
-    pub fn to_json(&self, width: f64) -> Value {
-        let to_json = |(index, Panel { elapsed, shown, .. }): (usize, &Panel)| {
-            let error_to_json =
-                |RequestError { label, text }: &RequestError| json!({ "label": label, "text": text });
-            json!({
-                "name": self.name_step(index),
-                "source": self.steps[index].source,
-                "caption": shown.caption.iter().map(span_to_json).collect::<Value>(),
-                "seconds": elapsed.as_secs(),
-                "time": shown.time,
-                "isNarrow": shown.content.is_narrow(),
-                "svg": to_svg(&shown.content, width),
-                "verdicts": shown.verdicts.iter().map(verdict_to_json).collect::<Value>(),
-                "errors": shown.errors.iter().map(error_to_json).collect::<Value>(),
-                "description": self.describe_step(index),
-            })
-        };
-        json!({
-            "title": self.title,
-            "cluster": self.describe_cluster(),
-            "notes": self.footnotes(),
-            "hasLabels": self.has_time_labels(),
-            "panels": self.panels.iter().enumerate().map(to_json).collect::<Value>(),
-        })
     }
 }
 
@@ -283,35 +303,19 @@ fn paint_step(view: &str, figure: &mut Figure) -> Result<Picture, BlockError> {
     paint_still(view, figure, size)
 }
 
+fn paint_gossip(step: &StoryStep, figure: &Figure) -> Picture {
+    let gossip = Gossip::new(figure, step.heartbeat(), true);
+    let size = Size { width: WIDTH - 2.0 * MARGIN, height: 290.0 };
+    let mut scene = Scene::default();
+    gossip.paint(None, size, &mut scene);
+    Picture { scene, size, title: gossip.describe(figure) }
+}
+
 /// Rounding would give two steps the same time.
 pub(super) fn describe_time(elapsed: Duration) -> String {
     match (elapsed.as_secs() / 60, elapsed.as_secs() % 60) {
         (0..=1, _) if elapsed.as_secs() != 60 => DurationStyle::Short.format(elapsed),
         (minutes, 0) => format!("{minutes}\u{202f}min"),
         (minutes, secs) => format!("{minutes}\u{202f}min {secs}\u{202f}s"),
-    }
-}
-
-pub(crate) fn span_to_json(Span { style, text }: &Span) -> Value {
-    let style = match style {
-        SpanStyle::Plain => "plain",
-        SpanStyle::Bold => "bold",
-        SpanStyle::Code => "code",
-    };
-    json!({ "style": style, "text": text })
-}
-
-pub(crate) fn verdict_to_json(Verdict { tone, text, note, recovery, .. }: &Verdict) -> Value {
-    json!({ "tone": tone.name(), "text": text, "note": note, "recovery": recovery })
-}
-
-fn to_svg(content: &Content, width: f64) -> String {
-    match content {
-        Content::View(Picture { scene, size, title }) => render_svg(scene, *size, title, SvgColours::OfPage),
-        Content::Cards(strip) => {
-            let mut scene = Scene::default();
-            let height = strip.paint(Point::default(), width, &mut scene);
-            render_svg(&scene, Size { width, height }, &strip.describe(), SvgColours::OfPage)
-        }
     }
 }

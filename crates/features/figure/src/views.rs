@@ -30,6 +30,9 @@ use ringside_simulator::view::snapshot::{SnapshotBuilder, SnapshotRequest};
 use super::Figure;
 use super::block::BlockError;
 
+/// Smaller labels can't be read, so the short picture of the pods stands in.
+pub(crate) const MIN_SCALE: f64 = 0.75;
+
 pub trait View {
     /// Catches up with the figure, and returns a caption. `None` if the budget ends first.
     fn update(&mut self, figure: &mut Figure, has_budget: &mut dyn FnMut() -> bool) -> Option<String>;
@@ -39,11 +42,6 @@ pub trait View {
 
     /// A text alternative, if the caption doesn't say enough.
     fn describe(&self) -> Option<String> {
-        None
-    }
-
-    /// The height at which the last picture would neither shrink nor leave room, if there is such a height.
-    fn wanted_height(&self) -> Option<f64> {
         None
     }
 
@@ -96,7 +94,6 @@ struct Pods {
     scene: Scene,
     painted: PaintedFlow,
     scale: f64,
-    wanted_height: Option<f64>,
 }
 
 impl Pods {
@@ -108,12 +105,20 @@ impl Pods {
         }
     }
 
-    /// A high picture shrinks a little, so that its figure fits a window.
-    fn height_on_page(size: Size) -> f64 {
-        const USUAL_HEIGHT: f64 = 600.0;
-        const MIN_SCALE: f64 = 0.82;
-
-        size.height.min(USUAL_HEIGHT.max(size.height * MIN_SCALE)).round()
+    /// Paints what stands still, at the scale at which it fits.
+    fn paint_backdrop(&mut self, room: Size) {
+        let Some(picture) = &self.picture else { return };
+        let fit = |painted: &PaintedFlow| {
+            (room.width / painted.pods.size.width).min(room.height / painted.pods.size.height)
+        };
+        self.scene = Scene::default();
+        let wide = (room.width >= MAX_SHORT_WIDTH).then(|| picture.paint(room.width, &mut self.scene));
+        self.painted = wide.filter(|wide| fit(wide) >= MIN_SCALE).unwrap_or_else(|| {
+            self.scene = Scene::default();
+            picture.paint_short(room, None, &mut self.scene)
+        });
+        self.scale = fit(&self.painted);
+        self.scene.scale(self.scale);
     }
 
     /// Where the scaled picture starts.
@@ -143,19 +148,11 @@ impl View for Pods {
     }
 
     fn paint(&mut self, figure: &Figure, size: Size, scene: &mut Scene) -> Size {
-        let Some(picture) = &self.picture else { return size };
+        if self.picture.is_none() {
+            return size;
+        }
         if self.painted_for.replace(size) != Some(size) {
-            self.scene = Scene::default();
-            self.painted = if size.width < MAX_SHORT_WIDTH {
-                // The figure then asks for the height that this takes.
-                picture.paint_short(Size { height: f64::INFINITY, ..size }, None, &mut self.scene)
-            } else {
-                picture.paint(size.width, &mut self.scene)
-            };
-            let painted = self.painted.pods.size;
-            self.wanted_height = Some(Self::height_on_page(painted));
-            self.scale = (size.width / painted.width).min(size.height / painted.height);
-            self.scene.scale(self.scale);
+            self.paint_backdrop(size);
         }
         scene.ground = self.scene.ground;
         let mut moving = Scene::default();
@@ -176,10 +173,6 @@ impl View for Pods {
     fn describe(&self) -> Option<String> {
         let cards = self.painted.pods.cards.iter().map(|(card, _)| format!(" {}.", card.describe()));
         Some(self.picture.as_ref()?.describe() + &cards.collect::<String>())
-    }
-
-    fn wanted_height(&self) -> Option<f64> {
-        self.wanted_height
     }
 
     fn pod_at(&self, point: Point) -> Option<u32> {

@@ -15,7 +15,7 @@ struct Template {
     sketch: &'static str,
 }
 
-const TEMPLATES: [Template; 5] = [
+const TEMPLATES: [Template; 6] = [
     Template {
         name: "incident",
         title: "An incident",
@@ -23,6 +23,13 @@ const TEMPLATES: [Template; 5] = [
         sketch: r#"<g stroke-width="4"><circle cx="18" cy="20" r="8" stroke="var(--owner-1)"/><circle cx="42" cy="20" r="8" stroke="var(--owner-2)"/></g>
             <circle cx="66" cy="20" r="6" stroke="var(--bad)" stroke-dasharray="3 2"/><path d="M22 43h40" stroke="var(--line-strong)"/>
             <path d="M22 43h.1m13 0h.1m14 0h.1m13 0h.1" stroke="var(--ink)" stroke-width="6" stroke-linecap="round"/>"#,
+    },
+    Template {
+        name: "tour",
+        title: "A tour of your cluster",
+        detail: "in three chapters",
+        sketch: r#"<g stroke-width="4"><path d="M24 13a14 14 0 0 1 12.1 21" stroke="var(--owner-1)"/><path d="M36.1 34a14 14 0 0 1-24.2 0" stroke="var(--owner-2)"/>
+            <path d="M11.9 34A14 14 0 0 1 24 13" stroke="var(--owner-3)"/></g><path d="M56 17v20l17-10z" fill="var(--ink)"/>"#,
     },
     Template {
         name: "survives",

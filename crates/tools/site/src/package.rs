@@ -25,7 +25,7 @@ const ENTRY_SCRIPTS: [&str; 2] = ["ringside.js", "blocks.js"];
 /// needs no WASM module.
 const ANSWER_SCRIPT: &str = "answer.js";
 /// The files that the scripts load from their own folder, under names that never change.
-const SUPPORT_FILES: [&str; 2] = ["predict.js", "messages.json"];
+const SUPPORT_FILES: [&str; 5] = ["predict.js", "messages.json", "player.js", "player-stream.js", "dom.js"];
 /// The JavaScript expression that the scripts use as the site's URL, which evaluates to their own folder. In
 /// the package it is replaced with the site's real URL.
 const SITE_URL_EXPRESSION: &str = "new URL(\".\", import.meta.url).href";

@@ -1,5 +1,5 @@
-//! Renders the player's two pages: the tour, and the one that presents the block in its address. `public/scripts/player.js`
-//! runs them.
+//! Renders the player's two pages: the tour, and the one that presents the block in its address.
+//! `public/scripts/player-page.js` runs them.
 
 use std::path::Path;
 
@@ -10,6 +10,7 @@ use ringside_draw::svg::{SvgColours, render_svg};
 use ringside_engine::base::query;
 use ringside_figure::block::caption::{Span, SpanStyle};
 use ringside_figure::block::{BlockError, FigureBlock};
+use ringside_figure::player::markup::{PageParts, render_markup};
 use ringside_figure::player::{Player, Status};
 
 use crate::learn::page_layout::{PageHead, PageLayout, Section, SiteAddresses, home_picture};
@@ -48,7 +49,7 @@ fn render_page(layout: &PageLayout, tour: Option<&Opening>) -> String {
         ),
         None => ("A story", "What happened to a Loki cluster, simulated step by step."),
     };
-    let head = PageHead { file: "index.html", title, description, assets: &["player.js"] };
+    let head = PageHead { file: "index.html", title, description, assets: &["player-page.js"] };
     layout.render_bare_page(&head, &render_player(tour))
 }
 
@@ -56,7 +57,7 @@ impl Opening {
     fn new(page: &str) -> Result<Self, BlockError> {
         let (_, rest) = page.split_once("```ringside\n").ok_or(BlockError::NoBlock)?;
         let (block, _) = rest.split_once("\n```").ok_or(BlockError::NoBlock)?;
-        let mut player = Player::new(&FigureBlock::parse(block)?)?;
+        let mut player = Player::new(&FigureBlock::parse(block)?, None)?;
         player.set_reduced_motion(true);
         let status = player.finish_step()?;
 
@@ -69,16 +70,31 @@ impl Opening {
 
 fn render_player(tour: Option<&Opening>) -> Markup {
     let steps = tour.map_or(&[][..], |tour| &tour.player.steps);
+    let caption = steps.first().map(|step| &step.caption);
+    let brand = html! { a class="brand" href="../#/" aria-label="Ringside" { (home_picture("class=\"brand\"")) span { "Ringside" } } };
+    let below_caption = html! {
+        @if tour.is_none() { a id="undo-trial" href="../whatif/index.html" hidden { "Undo the trial changes" } }
+        noscript { p class="warn" { "The player needs JavaScript and WebAssembly. " a href="../learn/index.html" { "The essays" } " don’t." } }
+    };
+    let verdicts = html! {
+        @for verdict in tour.iter().flat_map(|tour| &tour.status.verdicts) {
+            li class=(verdict.tone.name()) { span { (verdict.text) " " small { (verdict.note) } } }
+        }
+    };
+    let parts = PageParts {
+        brand: &brand.0,
+        title: &html! { (tour.map_or("", |tour| &tour.player.title)) }.0,
+        tools: &render_tools(tour.is_some()).0,
+        headline: &caption.map_or_else(|| "Loading…".to_owned(), |caption| render_spans(&caption.headline).0),
+        caption: &caption.map(|caption| render_spans(&caption.body).0).unwrap_or_default(),
+        below_caption: &below_caption.0,
+        picture: tour.map_or("", |tour| &tour.picture),
+        verdicts: &verdicts.0,
+        button: &html! { (steps.get(1).map_or_else(|| "Next".to_owned(), |step| step.button())) }.0,
+    };
     html! {
-        main class="player" id="main" data-shows="step" data-block=[tour.map(|tour| &tour.block)] {
-            (render_bar(tour))
-            section id="words" aria-label="Caption" {
-                h1 id="headline" { @if let Some(step) = steps.first() { (render_spans(&step.caption.headline)) } @else { "Loading…" } }
-                p id="caption" class="lead" { @if let Some(step) = steps.first() { (render_spans(&step.caption.body)) } }
-                @if tour.is_none() { a id="undo-trial" href="../whatif/index.html" hidden { "Undo the trial changes" } }
-                noscript { p class="warn" { "The player needs JavaScript and WebAssembly. " a href="../learn/index.html" { "The essays" } " don’t." } }
-            }
-            section id="picture" aria-label="Picture" { @if let Some(tour) = tour { (PreEscaped(&tour.picture)) } }
+        main class="player windowed" id="main" data-shows="step" data-block=[tour.map(|tour| &tour.block)] {
+            (PreEscaped(render_markup(Some(&parts))))
             @if let Some(tour) = tour { (render_ending(&tour.block)) }
             section id="error" role="alert" {
                 h1 { "This story can’t be played." }
@@ -88,43 +104,20 @@ fn render_player(tour: Option<&Opening>) -> Markup {
                     a id="edit" class="button" href="../embed/index.html" { "Open the Embed page" }
                 }
             }
-            ul id="verdicts" aria-label="What works" {
-                @for verdict in tour.iter().flat_map(|tour| &tour.status.verdicts) {
-                    li class={ "lab-verdict " (verdict.tone.name()) } { span { (verdict.text) " " small { (verdict.note) } } }
-                }
-            }
-            button type="button" id="back" aria-keyshortcuts="ArrowLeft" disabled { "Back" }
             a id="table" class="button" href="../whatif/index.html" hidden { "See the table" }
-            button type="button" id="go" class="primary" aria-keyshortcuts="ArrowRight" {
-                (steps.get(1).map_or_else(|| "Next".to_owned(), |step| step.button()))
-            }
-            p id="announcement" class="unseen" role="status" {}
-            p id="outcome" class="unseen" role="status" {}
         }
     }
 }
 
-fn render_bar(tour: Option<&Opening>) -> Markup {
-    let title = tour.map_or("", |tour| &tour.player.title);
+fn render_tools(is_tour: bool) -> Markup {
     html! {
-        header {
-            div class="player-name" {
-                a class="brand" href="../#/" aria-label="Ringside" { (home_picture("class=\"brand\"")) span { "Ringside" } }
-                bdi id="title" { (title) }
-                bdi id="when" {}
-                details id="about" { summary { "simulated" } p {} }
-            }
-            nav aria-label="Steps" { ol id="steps" {} span id="count" {} }
-            div class="player-tools" {
-                @if tour.is_none() {
-                    button type="button" id="copy-link" class="quiet" aria-live="polite" { "Copy link" }
-                    a id="embed" class="button quiet" href="../embed/index.html" { "Embed" }
-                }
-                a id="take-over" class="button quiet" href="../#/simulate" { "Open in Simulate" }
-                button type="button" id="full-screen" class="quiet" { "Full screen" }
-                button type="button" id="theme-switch" class="quiet" { span id="theme-word" { "Dark" } span class="unseen" { " theme" } }
-            }
+        @if !is_tour {
+            button type="button" id="copy-link" class="quiet" aria-live="polite" { "Copy link" }
+            a id="embed" class="button quiet" href="../embed/index.html" { "Embed" }
         }
+        a id="take-over" class="button quiet" href="../#/simulate" { "Open in Simulate" }
+        button type="button" id="full-screen" class="quiet" { "Full screen" }
+        button type="button" id="theme-switch" class="quiet" { span id="theme-word" { "Dark" } span class="unseen" { " theme" } }
     }
 }
 

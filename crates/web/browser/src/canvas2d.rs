@@ -14,14 +14,19 @@ const MONO_FONT_FAMILY: &str = "ui-monospace, SFMono-Regular, Menlo, 'DejaVu San
 /// Draws `scene` over the previous content. `buffer` is scratch memory for pixels, reused between calls.
 pub fn draw(context: &Context, scene: &Scene, colours: &[String], buffer: &mut Vec<u8>, size: Size) {
     let pixel_ratio = scene.pixel_ratio;
-    let colour = |role: Role| colours.get(role.index()).map_or("#808080", String::as_str);
     let _ = context.set_transform(pixel_ratio, 0.0, 0.0, pixel_ratio, 0.0, 0.0);
-    context.set_fill_style_str(colour(scene.ground));
+    context.set_fill_style_str(colour_of(scene.ground, colours));
     // Round up, because a partly covered pixel would keep some of the previous frame.
     context.fill_rect(0.0, 0.0, size.width.ceil(), size.height.ceil());
     if let Some(image) = scene.current_image() {
         put_image(context, image, colours, buffer, pixel_ratio);
     }
+    draw_shapes(context, scene, colours);
+}
+
+/// Draws the layers and labels, without a background.
+pub(crate) fn draw_shapes(context: &Context, scene: &Scene, colours: &[String]) {
+    let colour = |role: Role| colour_of(role, colours);
     context.set_line_cap("butt");
     context.set_line_join("round");
     for layer in scene.layers() {
@@ -47,6 +52,10 @@ pub fn draw(context: &Context, scene: &Scene, colours: &[String], buffer: &mut V
             0.0
         };
     }
+}
+
+fn colour_of(role: Role, colours: &[String]) -> &str {
+    colours.get(role.index()).map_or("#808080", String::as_str)
 }
 
 /// Draws a raster image without scaling, so that it stays sharp.

@@ -21,6 +21,8 @@ pub struct Surface {
     scene: Scene,
     /// A reusable buffer for the pixels of the scene's bitmap image.
     pixel_buffer: Vec<u8>,
+    /// A copy of the last picture, while marks move above it.
+    backdrop: Option<HtmlCanvasElement>,
     /// Records the duration of each frame in milliseconds, if the URL has `bench=1`.
     frame_times: Option<js_sys::Array>,
 }
@@ -40,6 +42,7 @@ impl Surface {
             size: Size::default(),
             scene: Scene::default(),
             pixel_buffer: Vec::new(),
+            backdrop: None,
             frame_times: browser::frame_time_recorder("__ringside_frames"),
         })
     }
@@ -68,6 +71,7 @@ impl Surface {
     /// Calls `build_scene` to populate the scene, then draws the scene on the canvas.
     pub fn paint(&mut self, build_scene: impl FnOnce(&mut Scene)) {
         let started_at = self.frame_times.as_ref().map(|_| browser::performance_now());
+        self.backdrop = None;
         build_scene(&mut self.scene);
         canvas2d::draw(&self.context, &self.scene, &self.colours, &mut self.pixel_buffer, self.size);
         if std::mem::take(&mut self.is_blank) {
@@ -76,6 +80,28 @@ impl Surface {
         if let (Some(frame_times), Some(started_at)) = (&self.frame_times, started_at) {
             frame_times.push(&JsValue::from_f64(browser::performance_now() - started_at));
         }
+    }
+
+    /// Draws marks above the last picture, in place of earlier ones. That is far quicker than painting it again.
+    pub(crate) fn paint_marks(&mut self, build_scene: impl FnOnce(&mut Scene)) {
+        if self.backdrop.is_none() {
+            self.backdrop = self.copy_canvas();
+        }
+        let Some(backdrop) = &self.backdrop else { return };
+        let _ = self.context.reset_transform();
+        let _ = self.context.draw_image_with_html_canvas_element(backdrop, 0.0, 0.0);
+
+        self.scene.clear();
+        build_scene(&mut self.scene);
+        let _ = self.context.scale(self.scene.pixel_ratio, self.scene.pixel_ratio);
+        canvas2d::draw_shapes(&self.context, &self.scene, &self.colours);
+    }
+
+    fn copy_canvas(&self) -> Option<HtmlCanvasElement> {
+        let copy = browser::new_canvas(self.canvas.width().into(), self.canvas.height().into(), 1.0)?;
+        let context: CanvasRenderingContext2d = copy.get_context("2d").ok()??.dyn_into().ok()?;
+        context.draw_image_with_html_canvas_element(&self.canvas, 0.0, 0.0).ok()?;
+        Some(copy)
     }
 }
 

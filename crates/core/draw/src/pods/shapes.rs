@@ -69,7 +69,7 @@ pub(crate) fn paint_tint(rect: Rect, radius: f64, scene: &mut Scene) {
     rect.add_rounded_outline(radius, scene.add_layer(Role::Line, Style::Fill).with_opacity(0.58));
 }
 
-pub(super) fn add_line(points: impl IntoIterator<Item = Point>, layer: &mut Layer) {
+pub(crate) fn add_line(points: impl IntoIterator<Item = Point>, layer: &mut Layer) {
     layer.starts.push(layer.points.len() as u32);
     layer.points.extend(points);
 }
@@ -82,7 +82,7 @@ pub(crate) fn paint_strokes(strokes: &[&[(f64, f64)]], center: Point, role: Role
 }
 
 /// `from` and `to` are in turns, clockwise from the top.
-pub(super) fn arc(center: Point, radius: f64, from: f64, to: f64) -> impl Iterator<Item = Point> {
+pub(crate) fn arc(center: Point, radius: f64, from: f64, to: f64) -> impl Iterator<Item = Point> {
     let steps = ((to - from).abs() * 36.0).ceil().max(1.0);
     (0..=steps as u32).map(move |step| {
         let (sine, cosine) = ((from + (to - from) * f64::from(step) / steps) * TAU).sin_cos();

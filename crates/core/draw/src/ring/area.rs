@@ -21,12 +21,12 @@ impl Rect {
         Self { from: top_left, to: Point::new(top_left.x + width.max(0.0), top_left.y + height.max(0.0)) }
     }
 
-    pub(super) fn around(center: Point, Size { width, height }: Size) -> Self {
+    pub(crate) fn around(center: Point, Size { width, height }: Size) -> Self {
         Self::new(center.offset(-width / 2.0, -height / 2.0), width, height)
     }
 
     /// A rectangle that lies in the direction `angle` from `point`, with its near side `distance` away.
-    pub(super) fn beside(point: Point, angle: f64, distance: f64, size: Size) -> Self {
+    pub(crate) fn beside(point: Point, angle: f64, distance: f64, size: Size) -> Self {
         let (x, y) = (angle.sin(), -angle.cos());
         let offset = ((distance + size.width / 2.0) / x.abs()).min((distance + size.height / 2.0) / y.abs());
         Self::around(point.offset(x * offset, y * offset), size)
@@ -70,7 +70,7 @@ impl Rect {
         self.nearest_point(point).distance(point)
     }
 
-    pub(super) fn nearest_point(&self, point: Point) -> Point {
+    pub(crate) fn nearest_point(&self, point: Point) -> Point {
         Point::new(point.x.clamp(self.from.x, self.to.x), point.y.clamp(self.from.y, self.to.y))
     }
 

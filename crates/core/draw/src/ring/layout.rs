@@ -89,7 +89,7 @@ pub fn polar(center: Point, angle: f64, distance: f64) -> Point {
 }
 
 /// The angle of `point` as seen from `center`.
-pub(super) fn angle_at(center: Point, point: Point) -> f64 {
+pub(crate) fn angle_at(center: Point, point: Point) -> f64 {
     (point.x - center.x).atan2(center.y - point.y)
 }
 

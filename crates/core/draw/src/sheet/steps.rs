@@ -27,6 +27,8 @@ pub enum Content {
 }
 
 pub struct SheetStep {
+    /// What divides it from the step before, if it begins a new run.
+    pub new_run: Option<String>,
     pub caption: Vec<Span>,
     /// It stands at the right of the caption.
     pub time: String,
@@ -36,14 +38,6 @@ pub struct SheetStep {
 }
 
 impl Content {
-    /// Whether it leaves room for the verdicts on a sheet of the usual width.
-    pub fn is_narrow(&self) -> bool {
-        match self {
-            Self::Cards(_) => true,
-            Self::View(picture) => picture.size.width <= RING_SIZE.width,
-        }
-    }
-
     pub fn min_sheet_width(&self) -> f64 {
         match self {
             Self::Cards(_) => 14.0 * MARGIN,
@@ -67,16 +61,31 @@ impl SheetStep {
 
 impl Sheet {
     pub fn add_steps(&mut self, steps: &[&SheetStep]) {
+        (0..steps.len()).for_each(|index| self.add_step(steps, index));
+    }
+
+    pub fn add_step(&mut self, steps: &[&SheetStep], index: usize) {
         // Bold words only stand out among lighter ones.
         let has_bold = steps.iter().flat_map(|step| &step.caption).any(|span| span.style == SpanStyle::Bold);
-        for (step, number) in steps.iter().zip(1..) {
-            self.add_caption(number, step, Font { size: 16.0, is_bold: !has_bold, ..NAME });
-            self.add_content(&step.content, &step.verdicts);
-            if !step.errors.is_empty() {
-                let corner = Point::new(MARGIN, self.y + 8.0);
-                self.y += 8.0 + paint_errors(&step.errors, corner, self.inner_width(), &mut self.scene);
-            }
+        let step = steps[index];
+        if let Some(text) = &step.new_run {
+            self.add_divider(text);
         }
+        self.add_caption(index + 1, step, Font { size: 16.0, is_bold: !has_bold, ..NAME });
+        self.add_content(&step.content, &step.verdicts);
+        if !step.errors.is_empty() {
+            let corner = Point::new(MARGIN, self.y + 8.0);
+            self.y += 8.0 + paint_errors(&step.errors, corner, self.inner_width(), &mut self.scene);
+        }
+    }
+
+    fn add_divider(&mut self, text: &str) {
+        let start = Point::new(MARGIN, self.y + 22.0);
+        let end = start.offset(self.inner_width(), 0.0);
+        self.scene.add_layer(Role::LineStrong, Style::Dashed(1.0)).line(start, end);
+        self.y += 30.0;
+        self.add_paragraph(text, Font { size: 13.0, ..NOTE });
+        self.y -= 8.0;
     }
 
     fn add_caption(&mut self, number: usize, step: &SheetStep, font: Font) {

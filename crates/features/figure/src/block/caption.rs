@@ -25,6 +25,34 @@ impl Caption {
         Self { headline: to_spans(headline), body: to_spans(&rest[gap..]) }
     }
 
+    /// Whether the headline says that pushes fail, and whether it says so of queries.
+    fn claimed_failures(&self) -> [bool; 2] {
+        let text: String = self.headline.iter().map(|span| span.text.to_ascii_lowercase()).collect();
+        let words: Vec<_> =
+            [""].into_iter().chain(text.split(|it: char| !it.is_ascii_alphabetic())).collect();
+        let claims = |subject| {
+            words.array_windows().any(|&[before, noun, verb]| {
+                before != "no" && (noun == subject || noun == "requests") && verb == "fail"
+            })
+        };
+        ["pushes", "queries"].map(claims)
+    }
+
+    pub fn claims_failure(&self) -> bool {
+        self.claimed_failures().contains(&true)
+    }
+
+    /// The requests that fail according to the headline, but not in the run. `failures` is for pushes and queries.
+    pub fn find_unmet_claim(&self, failures: [bool; 2]) -> Option<&'static str> {
+        let claims = self.claimed_failures();
+        match [0, 1].map(|kind| claims[kind] && !failures[kind]) {
+            [true, true] => Some("requests"),
+            [true, false] => Some("pushes"),
+            [false, true] => Some("queries"),
+            [false, false] => None,
+        }
+    }
+
     /// The headline and the body as one text.
     pub fn spans(&self) -> Vec<Span> {
         let has_wide_stop = self.headline.last().is_some_and(|span| span.text.ends_with(is_wide_stop));

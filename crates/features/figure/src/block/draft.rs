@@ -11,7 +11,7 @@ use super::{BlockError, BlockKind, FigureBlock, Schedule, described};
 use crate::spec::FigureSpec;
 use crate::views::find_view;
 
-pub(super) const MAX_STEPS: usize = 12;
+pub(super) const MAX_STEPS: usize = 16;
 /// Any other line that depends on one of these would be wrong without it.
 const STAND_INS: [(&str, &str); 3] =
     [("ingesters", "100"), ("mode", "distributed"), ("storage", "object-store")];
@@ -90,9 +90,8 @@ impl Draft {
             }
             draft.errors.extend(result.err());
         }
-        let view = draft.block.get("view");
         for step in &mut draft.block.steps {
-            draft.errors.extend(step.read_parts(view.as_deref()).err());
+            draft.errors.extend(step.read_parts().err());
         }
         draft.errors.extend(draft.check_combination());
         if let Some(error) = draft.block.check_resets() {
@@ -122,7 +121,7 @@ impl Draft {
             "step" => {
                 self.block.steps.push(StoryStep::new(&entry));
                 if self.block.steps.len() == MAX_STEPS + 1 {
-                    return Err(entry.error("A story has at most 12 steps. Begin another block."));
+                    return Err(entry.error("A story has at most 16 steps. Begin another block."));
                 }
                 StoryStep::check_caption(&entry)?;
             }

@@ -11,7 +11,7 @@ names, ring, view, do, wait, scenario, state, seed, t, tokens, stream, observer,
 play, controls, caption, hint, show, goal, idle, theme, height";
 
 /// The keys whose lines belong to the step above them.
-pub(super) const STEP_KEYS: [&str; 5] = ["button", "draw", "picture", "reset", "when"];
+pub(super) const STEP_KEYS: [&str; 6] = ["button", "chapter", "draw", "picture", "reset", "when"];
 
 /// The key for a setting of What if.
 pub(super) fn to_key(name: &str) -> String {
@@ -73,7 +73,7 @@ pub(super) fn check_key(entry: &Entry, keys: &str) -> Result<(), UnknownKey> {
     let reason = match meant {
         Some(key) => format!("There is no such key. Did you mean “{key}”?"),
         None if is_figure => format!(
-            "There is no such key. These are: mode, storage, step, button, draw, picture, reset, when, event, compare, {keys}, and What if’s other settings."
+            "There is no such key. These are: mode, storage, step, button, chapter, draw, reset, when, event, compare, {keys}, and What if’s other settings."
         ),
         None => format!("There is no such key. These are: {keys}."),
     };

@@ -218,7 +218,7 @@ impl FigureBlock {
     /// Finds the lines `draw` that name a pod which the story doesn't have.
     fn check_heartbeats(&self, run: &RunLink) -> Vec<Mistake> {
         let check = |step: &StoryStep| {
-            let pod = step.parts.as_ref()?.heartbeat.clone()?;
+            let pod = step.heartbeat()?.to_owned();
             let error = run.scenario.start().ok()?.check(&Command::Ready { pod }).err()?;
             Some(Mistake { error: step.draw.as_ref()?.error(error.to_string()), depends_on_cluster: true })
         };

@@ -1,4 +1,4 @@
-//! A step's picture, and the parts to which its line `draw` reduces that in the player.
+//! A step's line `draw`: its picture, and the parts to which the player reduces that.
 
 use ringside_draw::pods::PodParts;
 
@@ -9,20 +9,29 @@ use super::syntax::Entry;
 pub enum StepPicture {
     Ring,
     Pods,
+    Gossip,
 }
 
 impl StepPicture {
     pub(super) fn named(name: &str) -> Option<Self> {
-        [Self::Ring, Self::Pods].into_iter().find(|picture| name.eq_ignore_ascii_case(picture.name()))
+        let pictures = [Self::Ring, Self::Pods, Self::Gossip];
+        pictures.into_iter().find(|picture| name.trim().eq_ignore_ascii_case(picture.name()))
     }
 
-    /// The name of its view.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Ring => "ring",
             Self::Pods => "pods",
+            Self::Gossip => "gossip",
         }
     }
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Drawing {
+    pub picture: StepPicture,
+    /// False if only the parts imply it.
+    pub is_named: bool,
 }
 
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -34,47 +43,59 @@ pub struct Parts {
     pub heartbeat: Option<String>,
 }
 
-impl Parts {
-    /// Fails unless they are all parts of `picture`. `None` stands for a view that has no parts.
-    pub(super) fn read(entry: &Entry, picture: Option<StepPicture>) -> Result<Self, BlockError> {
-        let mut parts = Self::default();
+const ADVICE: &str = "Enter pods, ring or gossip, or parts such as pushes, queries, storage, tokens, stream or \
+    “heartbeat of POD”, with commas between them.";
 
-        for name in entry.value().split(',') {
-            let Some(needed) = parts.add(name) else {
-                return Err(entry.error(
-                    "Enter pushes, queries, storage, tokens, stream or “heartbeat of POD”, with commas between them.",
-                ));
-            };
-            if picture != Some(needed) {
-                let needed = needed.name();
-                return Err(entry
-                    .error(format!("“{}” needs the line “picture: {needed}” in this step.", name.trim())));
-            }
-        }
-
-        if parts.heartbeat.is_some() && (parts.tokens || parts.stream) {
-            return Err(
-                entry.error("A heartbeat is the only thing in colour, so it needs a step of its own.")
-            );
-        }
-        Ok(parts)
+/// `first` is a picture that counts as the line's first word. Without parts, the picture has every detail.
+pub(super) fn read_drawing(
+    entry: &Entry,
+    first: Option<StepPicture>,
+) -> Result<(Drawing, Option<Parts>), BlockError> {
+    let value = entry.value();
+    let (names, part_names): (Vec<_>, Vec<_>) =
+        value.split(',').partition(|word| StepPicture::named(word).is_some());
+    let mut named = first.into_iter().chain(names.into_iter().filter_map(StepPicture::named));
+    let mut drawing = named.next().map(|picture| Drawing { picture, is_named: true });
+    if named.any(|other| Some(other) != drawing.map(|it| it.picture)) {
+        return Err(entry.error("A step has only one picture."));
     }
 
-    /// Returns the picture that has this part.
-    fn add(&mut self, name: &str) -> Option<StepPicture> {
-        let (is_drawn, picture) = match name.split_whitespace().collect::<Vec<_>>()[..] {
-            ["pushes"] => (&mut self.pods.pushes, StepPicture::Pods),
-            ["queries"] => (&mut self.pods.queries, StepPicture::Pods),
-            ["storage"] => (&mut self.pods.storage, StepPicture::Pods),
-            ["tokens"] => (&mut self.tokens, StepPicture::Ring),
-            ["stream"] => (&mut self.stream, StepPicture::Ring),
+    let mut parts = Parts::default();
+    for name in &part_names {
+        let pictures = parts.add(name).ok_or_else(|| entry.error(ADVICE))?;
+        let Drawing { picture, .. } =
+            *drawing.get_or_insert(Drawing { picture: pictures[0], is_named: false });
+        if !pictures.contains(&picture) {
+            return Err(entry.error(format!(
+                "“{}” is a part of the picture “{}”, but this step draws “{}”.",
+                name.trim(),
+                pictures[0].name(),
+                picture.name()
+            )));
+        }
+    }
+    if parts.heartbeat.is_some() && (parts.tokens || parts.stream) {
+        return Err(entry.error("A heartbeat is the only thing in colour, so it needs a step of its own."));
+    }
+    Ok((drawing.ok_or_else(|| entry.error(ADVICE))?, (!part_names.is_empty()).then_some(parts)))
+}
+
+impl Parts {
+    /// Returns the pictures that have this part. It implies the first.
+    fn add(&mut self, name: &str) -> Option<&'static [StepPicture]> {
+        let (is_drawn, pictures): (_, &[_]) = match name.split_whitespace().collect::<Vec<_>>()[..] {
+            ["pushes"] => (&mut self.pods.pushes, &[StepPicture::Pods]),
+            ["queries"] => (&mut self.pods.queries, &[StepPicture::Pods]),
+            ["storage"] => (&mut self.pods.storage, &[StepPicture::Pods]),
+            ["tokens"] => (&mut self.tokens, &[StepPicture::Ring]),
+            ["stream"] => (&mut self.stream, &[StepPicture::Ring]),
             ["heartbeat", "of", pod] if self.heartbeat.is_none() => {
                 self.heartbeat = Some(pod.to_owned());
-                return Some(StepPicture::Ring);
+                return Some(&[StepPicture::Ring, StepPicture::Gossip]);
             }
             _ => return None,
         };
         *is_drawn = true;
-        Some(picture)
+        Some(pictures)
     }
 }

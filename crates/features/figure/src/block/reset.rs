@@ -49,12 +49,16 @@ impl Reset {
 pub(super) fn read_settings(entry: &Entry, settings: &mut Vec<Entry>) -> Result<(), BlockError> {
     let (start, subject) =
         if entry.key == "reset" { ("Enter yes, or", "A reset") } else { ("Enter", "This line") };
+    let is_setting = |key: &str| {
+        ClusterFacts::is_setting(&key.replace('-', "_")) && key != SOURCES
+            || key == "seed" && entry.key == "reset"
+    };
     for (key, value) in split_pairs(&entry.value()) {
         if key.is_empty() || value.is_empty() || value.contains('=') {
             return Err(
                 entry.error(format!("{start} settings with commas between them: gateway=2, volumes=on."))
             );
-        } else if !ClusterFacts::is_setting(&key.replace('-', "_")) || key == SOURCES {
+        } else if !is_setting(&key) {
             return Err(entry.error(format!(
                 "There is no setting “{key}”. {subject} takes cluster lines, such as “ingesters” or “volumes”."
             )));
@@ -75,10 +79,6 @@ impl StoryRun {
 
     pub(crate) fn start(&self) -> Instant {
         self.times[0]
-    }
-
-    pub(crate) fn end(&self) -> Instant {
-        self.times[self.times.len() - 1]
     }
 }
 

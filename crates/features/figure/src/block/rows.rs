@@ -55,9 +55,9 @@ pub fn find_worst_row(shape: ClusterShape, outcomes: &[Option<EventOutcome>]) ->
 pub struct Subject {
     pub shape: ClusterShape,
     /// Its pods have the names that the block gives them.
-    options: Options,
+    pub options: Options,
     /// The longest story that a block allows for it.
-    max_secs: u64,
+    pub max_secs: u64,
 }
 
 impl Subject {
@@ -71,6 +71,15 @@ impl Subject {
             max_secs: (MAX_POD_SECONDS / pod_count.max(1))
                 .saturating_sub(link.at.since(Instant::START).as_secs() + 1),
         })
+    }
+
+    pub fn last_ingester(&self) -> Option<String> {
+        self.sets().filter(|set| set.count > 0).last().map(|set| set.pod_name(set.count - 1))
+    }
+
+    /// Whether a rollout takes longer than a story may last.
+    pub fn outlasts_story(&self, event: Event) -> bool {
+        matches!(event, Event::Upgrade | Event::Drain) && self.rollout_secs(event) > self.max_secs
     }
 
     fn sets(&self) -> impl Iterator<Item = &PodGroup> {

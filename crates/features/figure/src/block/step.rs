@@ -1,16 +1,16 @@
 //! A step of a story, and the lines that only a step has.
 
-use ringside_engine::base::text::capitalize;
+use ringside_engine::base::text::{capitalize, format_list};
 
 use super::caption::Caption;
 use super::error::BlockError;
-use super::parts::{Parts, StepPicture};
+use super::parts::{Drawing, Parts, StepPicture, read_drawing};
 use super::reset::Reset;
 use super::syntax::Entry;
 
 const MAX_CAPTION_CHARS: usize = 1_000;
 const MAX_BUTTON_CHARS: usize = 60;
-const MAX_WHEN_CHARS: usize = 20;
+const MAX_LABEL_CHARS: usize = 20;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct StoryStep {
@@ -19,13 +19,14 @@ pub struct StoryStep {
     pub caption: Caption,
     /// The caption as it is written.
     pub source: String,
-    /// What the player shows for this step.
-    pub picture: Option<StepPicture>,
+    /// The name of the chapter that it begins.
+    pub chapter: Option<String>,
+    pub drawing: Option<Drawing>,
     /// The author's label for its time, such as “14:02”. It changes no run.
     pub when: Option<String>,
     /// The only ones that the player draws.
     pub parts: Option<Parts>,
-    /// It can only be read once the step's picture is known.
+    /// It is read once all lines of the step are known, because a line `picture` adds to it.
     pub(super) draw: Option<Entry>,
     pub(super) reset: Option<Reset>,
     button: Option<String>,
@@ -40,7 +41,8 @@ impl StoryStep {
             line: entry.line,
             caption: Caption::parse(&text),
             source: text,
-            picture: None,
+            chapter: None,
+            drawing: None,
             when: None,
             parts: None,
             draw: None,
@@ -73,10 +75,27 @@ impl StoryStep {
         !self.actions.is_empty()
     }
 
-    /// `view` is the story's own.
-    pub(super) fn read_parts(&mut self, view: Option<&str>) -> Result<(), BlockError> {
-        let picture = self.picture.or(view.map_or(Some(StepPicture::Pods), StepPicture::named));
-        self.parts = self.draw.as_ref().map(|entry| Parts::read(entry, picture)).transpose()?;
+    pub fn is_reset(&self) -> bool {
+        self.reset.is_some()
+    }
+
+    /// The settings of its reset, such as `gateway=2`.
+    pub(crate) fn describe_changes(&self) -> Option<String> {
+        let settings = self.reset.as_ref()?.settings.iter();
+        let settings: Vec<_> = settings.map(|entry| format!("{}={}", entry.key, entry.value())).collect();
+        (!settings.is_empty()).then(|| format_list(&settings))
+    }
+
+    /// The pod whose heartbeat it shows.
+    pub(crate) fn heartbeat(&self) -> Option<&str> {
+        self.parts.as_ref()?.heartbeat.as_deref()
+    }
+
+    pub(super) fn read_parts(&mut self) -> Result<(), BlockError> {
+        if let Some(entry) = &self.draw {
+            let (drawing, parts) = read_drawing(entry, self.drawing.map(|it| it.picture))?;
+            (self.drawing, self.parts) = (Some(drawing), parts);
+        }
         Ok(())
     }
 
@@ -86,12 +105,15 @@ impl StoryStep {
             "button" => {
                 self.button.replace(read_label(entry, MAX_BUTTON_CHARS, "Start both pods")?).is_some()
             }
+            "chapter" => self.chapter.replace(read_label(entry, MAX_LABEL_CHARS, "The outage")?).is_some(),
             "draw" => self.draw.replace(entry.clone()).is_some(),
             "reset" => std::mem::replace(&mut self.reset, Reset::read(entry)?).is_some(),
-            "when" => self.when.replace(read_label(entry, MAX_WHEN_CHARS, "a week later")?).is_some(),
+            "when" => self.when.replace(read_label(entry, MAX_LABEL_CHARS, "a week later")?).is_some(),
+            // Stored blocks name a step's picture in a line of its own.
             _ => {
                 let picture = StepPicture::named(&entry.value());
-                self.picture.replace(picture.ok_or_else(|| entry.error("Enter ring or pods."))?).is_some()
+                let picture = picture.ok_or_else(|| entry.error("Enter pods, ring or gossip."))?;
+                self.drawing.replace(Drawing { picture, is_named: true }).is_some()
             }
         };
         if was_set { Err(entry.error(format!("This step has {} twice.", entry.key))) } else { Ok(()) }

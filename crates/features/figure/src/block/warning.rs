@@ -26,8 +26,10 @@ pub enum Doubt {
         "“{key}” applies from the start of the story, and not from this step. Move it above the first step."
     )]
     LineInStep { key: String },
-    #[error("“view” applies to every step. Move it above the first step, or use “picture” for this one.")]
+    #[error("“view” applies to every step. Move it above the first step, or use “draw” for this one.")]
     ViewInStep,
+    #[error("The caption says that {0} fail, but in this step they work.")]
+    MilderStatus(&'static str),
     #[error("This has no effect, because only a table or an experiment needs a site.")]
     SiteWithoutTable,
     #[error("This cluster is simulated as {simulated}, because it has zones.")]

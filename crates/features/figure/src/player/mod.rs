@@ -2,33 +2,31 @@
 //!
 //! The caller reports how much real time has passed, and gets words and a scene. `stage` paints the scene.
 
+pub mod markup;
 mod plain_ring;
 mod stage;
 #[cfg(test)]
 mod tests;
 pub mod ways_on;
+mod words;
 
 use std::time::Duration;
 
 use ringside_draw::geometry::{Point, Size};
 use ringside_draw::scene::Scene;
-use ringside_draw::sheet::Verdict;
-use ringside_engine::base::text::{capitalize, join_sentences};
 use ringside_engine::base::time::Instant;
 use ringside_simulator::clock::Speed;
-use ringside_simulator::narration::summary::list_cluster_traits;
 use ringside_simulator::share::RunLink;
-use serde_json::{Value, json};
 pub use stage::Fit;
 use stage::{Stage, Time};
 use ways_on::WaysOn;
+pub use words::Status;
 
 use super::Figure;
 use super::block::reset::StoryRun;
 use super::block::step::StoryStep;
 use super::block::{BlockError, FigureBlock};
-use super::still::join_distinct;
-use super::storyboard::{describe_time, span_to_json, verdict_to_json};
+use super::views::find_view;
 
 /// In real time. A shorter step isn't slowed down.
 const PLAY_TIME: Duration = Duration::from_secs(5);
@@ -71,43 +69,15 @@ enum Phase {
     Waiting(Duration),
 }
 
-/// The words about the step so far.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Status {
-    pub verdicts: Vec<Verdict>,
-    /// The picture's text alternative.
-    pub description: String,
-    /// The pods that get the stream.
-    pub copies: String,
-    /// Says that this is a simulation. With time labels, also of how much time.
-    pub simulated: String,
-    /// Which cluster it is, what the run assumes, and what qualifies a verdict.
-    pub notes: String,
-}
-
-impl Status {
-    pub fn to_json(&self) -> Value {
-        let outcome: Vec<_> = self.verdicts.iter().map(Verdict::describe).collect();
-        json!({
-            "verdicts": self.verdicts.iter().map(verdict_to_json).collect::<Value>(),
-            "outcome": outcome.join(" "),
-            "description": self.description,
-            "copies": self.copies,
-            "simulated": self.simulated,
-            "notes": self.notes,
-        })
-    }
-}
-
 impl Player {
-    /// Begins to seek to the end of the first step.
-    pub fn new(block: &FigureBlock) -> Result<Self, BlockError> {
+    /// Begins to seek to the end of the first step. `file` is the scenario that the line `scenario` or `ring` leads to.
+    pub fn new(block: &FigureBlock, file: Option<&str>) -> Result<Self, BlockError> {
         if block.steps().is_empty() {
             return Err(BlockError::Missing(
                 "a line such as “step: One pod crashes”, because only a story can be presented",
             ));
         }
-        if let Some(key) = block.file_key() {
+        if let Some(key) = block.file_key().filter(|_| file.is_none()) {
             let reason =
                 "The player can’t read your files. Describe the cluster with lines such as “ingesters”.";
             return Err(block.locate(BlockError::Value {
@@ -118,9 +88,8 @@ impl Player {
         }
 
         let view = block.get("view");
-        let stage = Stage::new(view.as_deref().unwrap_or("pods"), None, false)
-            .map_err(|error| block.locate(error))?;
-        let runs = block.resolve_runs(None)?;
+        find_view(view.as_deref().unwrap_or("pods")).map_err(|error| block.locate(error))?;
+        let runs = block.resolve_runs(file)?;
         let mut player = Self {
             title: block.get("caption").unwrap_or_default(),
             steps: block.steps().to_vec(),
@@ -133,37 +102,19 @@ impl Player {
             chooses_stream: block.get("stream").is_none(),
             index: 0,
             phase: Phase::Seeking,
-            stage,
+            stage: Stage::new("pods", None, false)?,
             has_stream_moved: false,
         };
         player.jump_to(0)?;
         Ok(player)
     }
 
-    /// The title and the steps, for `public/scripts/player.js`.
-    pub fn outline(&self) -> Value {
-        let to_json = |step: &StoryStep| {
-            json!({
-                "headline": step.caption.headline.iter().map(span_to_json).collect::<Value>(),
-                "body": step.caption.body.iter().map(span_to_json).collect::<Value>(),
-                "button": step.button(),
-                "when": step.when.as_deref().unwrap_or_default(),
-            })
-        };
-        json!({
-            "title": self.title,
-            "steps": self.steps.iter().map(to_json).collect::<Value>(),
-            "table": self.ways_on.table,
-            "comparison": self.ways_on.comparison,
-        })
-    }
-
     /// Plays a step from its start.
     pub fn play(&mut self, index: usize) -> Result<(), BlockError> {
         self.choose_step(index)?;
-        let parts = |index: usize| self.steps[index].parts.as_ref();
+        let look = |index: usize| (self.steps[index].drawing, &self.steps[index].parts);
         let changes_parts =
-            parts(self.index).is_some() && parts(self.index) != parts(self.index.saturating_sub(1));
+            look(self.index).0.is_some() && look(self.index) != look(self.index.saturating_sub(1));
         self.phase =
             if changes_parts { Phase::Fading(Duration::ZERO) } else { Phase::Playing(Duration::ZERO) };
 
@@ -198,8 +149,13 @@ impl Player {
         Ok(())
     }
 
+    /// The index of a step's run.
+    fn run_of(&self, step: usize) -> usize {
+        self.runs.partition_point(|run| run.steps.end <= step)
+    }
+
     fn choose_run(&mut self) -> Result<(), BlockError> {
-        let wanted = self.runs.partition_point(|run| run.steps.end <= self.index);
+        let wanted = self.run_of(self.index);
         if wanted == self.run_index {
             return Ok(());
         }
@@ -225,7 +181,7 @@ impl Player {
     }
 
     fn view_name(&self) -> &str {
-        let own = self.steps[self.index].picture.map(|picture| picture.name());
+        let own = self.steps[self.index].drawing.map(|drawing| drawing.picture.name());
         own.or(self.view.as_deref()).unwrap_or("pods")
     }
 
@@ -373,27 +329,6 @@ impl Player {
             if let Some(status) = self.advance(Duration::ZERO, &mut || true)? {
                 return Ok(status);
             }
-        }
-    }
-
-    fn status(&self, description: String) -> Status {
-        let stretch = self.figure.stretch(self.start());
-        let cluster = capitalize(&list_cluster_traits(self.figure.simulation()).join(", "));
-        let assumptions =
-            join_sentences([&*format!("{cluster}."), &self.figure.caption_with_assumptions("")]);
-        let mut simulated = "simulated".to_owned();
-        // A time label changes no run, so the reader has to know how long that was.
-        if self.figure.annotations().hides_ages {
-            let run = &self.runs[self.run_index];
-            let total = run.end().since(run.start());
-            simulated = format!("{} simulated", describe_time(Duration::from_secs(total.as_secs())));
-        }
-        Status {
-            verdicts: stretch.verdicts(),
-            description,
-            copies: self.figure.describe_copies(),
-            simulated,
-            notes: stretch.notes().iter().fold(assumptions, |notes, note| join_distinct(&notes, note)),
         }
     }
 

@@ -3,10 +3,10 @@
 use std::time::Duration;
 
 use ringside_draw::geometry::{Point, Size};
-use ringside_draw::ring::{HANDLE_RADIUS, Heartbeat, Hop, RingLayout, RingParts, paint_unhealthy_key};
+use ringside_draw::heartbeat::{Heartbeat, Hop};
+use ringside_draw::ring::{HANDLE_RADIUS, RingLayout, RingParts, paint_unhealthy_key};
 use ringside_draw::scene::Scene;
-use ringside_engine::base::text::format_list;
-use ringside_simulator::view::heartbeat_spread::trace_recent_hops;
+use ringside_engine::base::text::join_sentences;
 
 use crate::Figure;
 use crate::block::parts::Parts;
@@ -30,25 +30,11 @@ impl PlainRing {
 
     /// Returns the text alternative.
     pub(super) fn update(&mut self, figure: &Figure, has_ended: bool) -> String {
-        let simulation = figure.simulation();
-        let mut sentences = figure.text_alternative();
-
-        if let Some(origin) = self.parts.heartbeat.as_deref().and_then(|name| simulation.pod(name))
-            && has_ended
-        {
-            self.hops = trace_recent_hops(figure.branch().simulation(), origin, |at| {
-                figure.branch().simulation_at(at)
-            });
-            for teller in [origin.index].into_iter().chain(self.hops.iter().map(|hop| hop.to)) {
-                let name = |pod: u32| &*simulation.pods[pod as usize].name;
-                let told: Vec<_> =
-                    self.hops.iter().filter(|hop| hop.from == teller).map(|hop| name(hop.to)).collect();
-                if !told.is_empty() {
-                    sentences.push(format!("{} tells {}.", name(teller), format_list(&told)));
-                }
-            }
+        let origin = self.parts.heartbeat.as_deref().and_then(|name| figure.simulation().pod(name));
+        if let Some(origin) = origin.filter(|_| has_ended) {
+            self.hops = figure.trace_hops_between_ingesters(origin);
         }
-        sentences.join(" ")
+        join_sentences([&*figure.text_alternative().join(" "), &figure.describe_hops(&self.hops)])
     }
 
     /// `shown_for` is the real time for which a heartbeat has moved.

@@ -8,6 +8,7 @@ use ringside_draw::pods::flow::lines::FlowPicture;
 use ringside_draw::pods::flow::motion::{GOSSIP_SECS, Pace};
 use ringside_draw::pods::flow::paint::PaintedFlow;
 use ringside_draw::pods::gateway::WIDTH_WITH_GATEWAYS;
+use ringside_draw::pods::strip::PodStrip;
 use ringside_draw::pods::{Captions, PodParts};
 use ringside_draw::ring::FlightTiming;
 use ringside_draw::scene::Scene;
@@ -22,13 +23,15 @@ use super::plain_ring::PlainRing;
 use crate::Figure;
 use crate::block::BlockError;
 use crate::block::parts::Parts;
-use crate::views::{View, find_view, make_flow};
+use crate::gossip::Gossip;
+use crate::views::{MIN_SCALE, View, find_view, make_flow};
 
 const PODS_WIDTH: f64 = 1_000.0;
-/// Smaller labels can't be read, so the short picture stands in.
-const MIN_SCALE: f64 = 0.75;
+/// In a lower room, cards stand in for the pods. They and the other pictures may then be higher than the room.
+const MIN_HEIGHT: f64 = 240.0;
 /// In a larger room, these pictures are magnified, so that their labels grow with them.
 const RING_SIZE: Size = Size { width: 660.0, height: 440.0 };
+const GOSSIP_SIZE: Size = Size { width: 1_000.0, height: 420.0 };
 const VIEW_SIZE: Size = Size { width: 800.0, height: 520.0 };
 /// While time stands still, the messages of this much time before are sent again and again.
 const REPEAT_PERIOD: Duration = Duration::from_secs(8);
@@ -51,6 +54,17 @@ pub(super) enum Time {
     Still,
 }
 
+impl Time {
+    /// The real time for which a heartbeat has moved.
+    const fn shown_for(self) -> Option<Duration> {
+        match self {
+            Self::Running(_) => Some(Duration::ZERO),
+            Self::Stopped(waited) => Some(waited),
+            Self::Still => None,
+        }
+    }
+}
+
 pub(super) struct Stage {
     content: Content,
     is_ready: bool,
@@ -60,6 +74,8 @@ enum Content {
     Pods(Box<Pods>),
     Ring,
     PlainRing(Box<PlainRing>),
+    /// With the pod whose heartbeat it shows. There is no picture before the first update.
+    Gossip(Option<String>, Option<Gossip>),
     Other(Box<dyn View>),
 }
 
@@ -70,6 +86,8 @@ struct Pods {
     picture: Option<FlowPicture>,
     /// What stands still. `None` if the picture has changed since it was painted.
     backdrop: Option<Backdrop>,
+    /// The same for the cards.
+    cards: Option<PodStrip>,
 }
 
 struct Backdrop {
@@ -85,6 +103,7 @@ impl Stage {
             ("pods", _) => {
                 Content::Pods(Box::new(Pods { parts: parts.map(|parts| parts.pods), ..Pods::default() }))
             }
+            ("gossip", _) => Content::Gossip(parts.and_then(|parts| parts.heartbeat.clone()), None),
             (_, Some(parts)) => Content::PlainRing(Box::new(PlainRing::new(parts.clone(), explains_tokens))),
             (_, None) => find_view(view)?.map_or(Content::Ring, Content::Other),
         };
@@ -113,6 +132,9 @@ impl Stage {
             Content::Pods(pods) => Some(pods.update(figure)),
             Content::Ring => Some(figure.text_alternative().join(" ")),
             Content::PlainRing(ring) => Some(ring.update(figure, has_ended)),
+            Content::Gossip(heartbeat, gossip) => {
+                Some(gossip.insert(Gossip::new(figure, heartbeat.as_deref(), has_ended)).describe(figure))
+            }
             Content::Other(view) => {
                 view.update(figure, has_budget).map(|caption| view.describe().unwrap_or(caption))
             }
@@ -124,7 +146,10 @@ impl Stage {
     pub(super) fn paint(&mut self, figure: &mut Figure, time: Time, room: Size, scene: &mut Scene) -> Fit {
         let screen_ratio = scene.pixel_ratio;
         scene.clear();
+        let is_low = room.height < MIN_HEIGHT;
+        let room = Size { height: room.height.max(MIN_HEIGHT), ..room };
         let fit = match &mut self.content {
+            Content::Pods(pods) if is_low => pods.paint_cards(figure, room.width, scene),
             Content::Pods(pods) => pods.paint(figure, time, room, scene),
             Content::Ring => {
                 if let Time::Stopped(waited) = time {
@@ -136,13 +161,13 @@ impl Stage {
                 fit
             }
             Content::PlainRing(ring) => {
-                let shown_for = match time {
-                    Time::Running(_) => Some(Duration::ZERO),
-                    Time::Stopped(waited) => Some(waited),
-                    Time::Still => None,
-                };
                 let fit = magnify(RING_SIZE, room, scene);
-                ring.paint(figure, shown_for, fit.size, scene);
+                ring.paint(figure, time.shown_for(), fit.size, scene);
+                fit
+            }
+            Content::Gossip(_, gossip) => {
+                let fit = magnify(GOSSIP_SIZE, room, scene);
+                gossip.iter().for_each(|gossip| gossip.paint(time.shown_for(), fit.size, scene));
                 fit
             }
             Content::Other(view) => {
@@ -187,8 +212,14 @@ impl Pods {
         let picture = make_flow(&mut self.watcher, figure, Pace::Still);
         let cards = picture.pods.areas.iter().flat_map(|area| area.cards());
         let cards: String = cards.map(|card| format!(" {}.", card.describe())).collect();
-        self.backdrop = None;
+        (self.backdrop, self.cards) = (None, None);
         self.picture.insert(picture).describe() + &cards
+    }
+
+    fn paint_cards(&mut self, figure: &Figure, width: f64, scene: &mut Scene) -> Fit {
+        let start = figure.diagram.presented_since.unwrap_or(Instant::START);
+        let cards = self.cards.get_or_insert_with(|| figure.cards(start));
+        Fit { size: Size { width, height: cards.paint(Point::default(), width, scene) }, scale: 1.0 }
     }
 
     fn paint(&mut self, figure: &Figure, time: Time, room: Size, scene: &mut Scene) -> Fit {

@@ -46,8 +46,11 @@ fn a_step_has_its_own_button_picture_and_time() {
     let buttons: Vec<_> = block.steps().iter().map(|step| step.button()).collect();
     assert_eq!(buttons, ["Begin #1", "Kill loki-2", "Next", "Next"]);
     let [first, second, ..] = block.steps() else { panic!() };
-    assert_eq!((first.when.as_deref(), first.picture), (Some("14:02"), Some(StepPicture::Ring)));
-    assert_eq!((&second.when, second.picture), (&None, None));
+    assert_eq!(
+        (first.when.as_deref(), first.drawing.map(|it| it.picture)),
+        (Some("14:02"), Some(StepPicture::Ring))
+    );
+    assert_eq!((&second.when, second.drawing), (&None, None));
 }
 
 #[test]

@@ -3,6 +3,7 @@
 use ringside_draw::sheet::Tone::{self, Fails, Warns, Works};
 
 use super::stories::{tell, tones};
+use crate::block::warning::{Doubt, Warning};
 use crate::block::{Draft, FigureBlock};
 use crate::player::Player;
 
@@ -62,7 +63,7 @@ fn a_gateway_that_is_never_lost_leaves_the_fingerprint_as_it_is() {
 fn the_player_shows_each_step_as_the_image_does_from_every_direction() {
     let text = format!("{CLUSTER}{TWO_RUNS}");
     let panels = tell(&text).unwrap().panels;
-    let mut player = Player::new(&FigureBlock::parse(&text).unwrap()).unwrap();
+    let mut player = Player::new(&FigureBlock::parse(&text).unwrap(), None).unwrap();
 
     for index in [2, 0, 1, 2, 0] {
         player.jump_to(index).unwrap();
@@ -102,4 +103,38 @@ fn the_limit_on_a_story_s_length_holds_for_each_run() {
     let run = "step: Time passes.\nreset: yes\nwait: 1h\nwait: 1h\nwait: 1h\n";
     assert_eq!(list_errors(&format!("{CLUSTER}{}", run.repeat(4))), []);
     assert_eq!(list_errors(&format!("{CLUSTER}{run}{}", "wait: 1h\n".repeat(9))).len(), 1);
+}
+
+#[test]
+fn an_image_divides_its_runs_and_names_a_cluster_that_differs_from_its_heading() {
+    let steps = "step: a\nstep: b\nreset: yes\nstep: c\nreset: replication-factor=1\n";
+    let panels = tell(&format!("{CLUSTER}{steps}")).unwrap().panels;
+
+    assert_eq!([0, 1].map(|index| panels[index].shown.new_run.as_deref()), [None, Some("A new run")]);
+    let divider = panels[2].shown.new_run.as_deref().unwrap();
+    assert!(
+        divider.starts_with("A new run, with replication-factor=1: ")
+            && divider.contains("replication factor 1")
+    );
+}
+
+#[test]
+fn a_gateway_that_the_block_lacks_names_the_line_to_add() {
+    let errors = list_errors("mode: simple-scalable\nstep: One.\ndo: lose loki-gateway-0\n");
+    assert!(matches!(&errors[..], [(Some(3), text)] if text.contains("“gateway: 1”")), "{errors:?}");
+}
+
+#[test]
+fn a_headline_about_failing_requests_needs_a_failing_verdict() {
+    for (headline, action, expected) in [
+        ("Requests fail.", "lose loki-gateway-0", None),
+        ("No requests fail. Later, pushes fail.", "kill loki-write-0", None),
+        ("Some **queries fail**.", "kill loki-write-0", Some("queries")),
+        ("Requests fail.", "kill loki-write-0", Some("requests")),
+    ] {
+        let warnings =
+            tell(&format!("{CLUSTER}step: {headline}\ndo: {action}\nwait: 30s\n")).unwrap().list_warnings();
+        let expected = expected.map(|requests| Warning { line: 5, doubt: Doubt::MilderStatus(requests) });
+        assert_eq!(warnings, Vec::from_iter(expected), "{headline}");
+    }
 }

@@ -72,9 +72,9 @@ fn the_actions_that_are_closest_in_time_share_a_step_once_there_are_too_many() {
         let secs = 10 + 10 * index - if index == 5 { 8 } else { 0 };
         (secs, if index.is_multiple_of(2) { kill("ingester-1") } else { vec![start] })
     };
-    let story = share(default_run().unwrap(), (0..12).map(toggle).collect());
+    let story = share(default_run().unwrap(), (0..16).map(toggle).collect());
 
-    assert_eq!(story.matches("step: ").count(), 12, "{story}");
+    assert_eq!(story.matches("step: ").count(), 16, "{story}");
     assert!(
         story.contains("You kill ingester-1. You start ingester-1.\ndo: kill ingester-1\nwait: 2s\n"),
         "{story}"

@@ -51,9 +51,8 @@ fn a_killed_pod_stays_down_in_the_next_steps() {
 fn an_action_without_a_wait_gets_a_second_and_a_step_without_actions_gets_none() {
     let text =
         format!("{THREE_PODS}wait: 1m\nstep: a\nstep: b\ndo: kill loki-write-0\nstep: c\nwait: 5s\nstep: d");
-    let steps = tell(&text).unwrap().to_json(440.0);
-    let seconds: Vec<_> = steps["panels"].as_array().unwrap().iter().map(|panel| &panel["seconds"]).collect();
-    assert_eq!(seconds, [0, 1, 6, 6]);
+    let clocks: Vec<_> = tell(&text).unwrap().panels.into_iter().map(|panel| panel.clock).collect();
+    assert_eq!(clocks, ["0:00", "0:01", "0:06", "0:06"]);
 }
 
 #[test]
@@ -148,7 +147,7 @@ fn a_mistake_names_its_line_and_what_to_do() {
 
 #[test]
 fn a_block_that_asks_for_too_much_is_refused_before_it_runs() {
-    assert_refuses(&"step: x\n".repeat(13), 13, "at most 12 steps");
+    assert_refuses(&"step: x\n".repeat(17), 17, "at most 16 steps");
     assert_refuses("mode: distributed\ningesters: 101", 2, "from 1 to 100");
     assert_refuses("mode: distributed\ningesters: 100\nstep: x\nwait: 1h", 4, "too long");
     assert_refuses(&format!("{THREE_PODS}{}", "do: heal\n".repeat(65)), 67, "at most 64");

@@ -111,7 +111,7 @@ fn pod_actions(pod: &Pod, simulation: &Simulation) -> Vec<PartAction> {
 }
 
 /// `None` if no running pod has its entry.
-fn forget(pod: &Pod, simulation: &Simulation) -> Option<Command> {
+pub fn forget(pod: &Pod, simulation: &Simulation) -> Option<Command> {
     let (via, ring) = (pod_serving_ring(&pod.name, simulation)?, RingKind::Ingester);
     via.process.as_deref()?.ring_view(ring)?.get(&pod.name)?;
 

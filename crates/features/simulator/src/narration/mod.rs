@@ -13,6 +13,7 @@ mod line_text;
 mod losses;
 mod outlook;
 pub mod overview;
+pub mod quotes;
 pub mod retelling;
 mod split;
 pub mod summary;

@@ -107,7 +107,7 @@ impl<'a> Stretch<'a> {
     }
 
     /// For a run that no diagram shows.
-    pub(crate) fn measure(run: &'a Branch, start: Instant) -> Self {
+    pub fn measure(run: &'a Branch, start: Instant) -> Self {
         let mut probe = HealthProbe::default();
         probe.measure(run.simulation());
         Self::with_status(run, &probe.status, start)
@@ -209,6 +209,11 @@ impl<'a> Stretch<'a> {
     pub fn verdicts(&self) -> Vec<Verdict> {
         let requests = ClientRequest::ALL.map(|request| self.describe_requests(request));
         requests.into_iter().chain(self.run.line_status().map(|lines| self.describe_lines(lines))).collect()
+    }
+
+    /// Whether the verdict of pushes is a failure, and whether that of queries is.
+    pub fn failures(&self) -> [bool; 2] {
+        ClientRequest::ALL.map(|request| self.failure(request).is_some_and(|it| it != Failure::Ending))
     }
 
     /// Whether pushes still fail at the end.

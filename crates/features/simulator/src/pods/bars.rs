@@ -113,6 +113,25 @@ pub(super) fn list_bars(simulation: &Simulation, start: Instant) -> Vec<Bar> {
     bars
 }
 
+/// The faults that the player's picture lacks. Each picture has a partition, and that of the pods more.
+pub(crate) fn list_undrawn_faults(simulation: &Simulation, shows_pods: bool) -> Vec<String> {
+    let is_drawn = |part: &Part| match part {
+        Part::Network => simulation.world.network.is_partitioned(),
+        Part::ObjectStore | Part::Gateway => shows_pods,
+        Part::RingStore | Part::Dns | Part::GossipPort | Part::Clock => false,
+    };
+    let touched = |part: &Part| {
+        simulation
+            .steps()
+            .iter()
+            .filter_map(|step| Part::touched_by(&step.command))
+            .any(|(it, _)| it == *part)
+    };
+    let parts = Part::ALL.into_iter().filter(|part| !is_drawn(part) && touched(part));
+    let bars = parts.map(|part| part.to_bar(simulation, false)).chain(describe_hardware(simulation));
+    bars.filter(|bar| bar.is_fault).map(|bar| bar.text).collect()
+}
+
 fn describe_gateways(simulation: &Simulation) -> Bar {
     let lost = (0..=u8::MAX).zip(simulation.gateways()).filter(|(_, state)| *state != GatewayState::Ready);
     let names: Vec<_> = lost.map(|(index, _)| gateway_name(index)).collect();

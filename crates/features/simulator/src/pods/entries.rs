@@ -28,25 +28,8 @@ impl Entries {
 
     /// `None` if the pod isn't running, or neither uses the ring nor gossips.
     pub(super) fn of(pod: &Pod, simulation: &Simulation) -> Option<Self> {
-        let process = pod.process.as_deref()?;
-        let copy = if process.ring_slot(RingKind::Ingester).is_some() {
-            RingCopy::from_process(process)
-        } else {
-            process.swim.as_ref()?;
-            let key = simulation.world.rings.iter().position(|kind| *kind == RingKind::Ingester)?;
-            process.kv.store.get(Key(key as u8)).map(RingCopy::Gossiped)
-        };
-        let health = process.heartbeat_health(&simulation.world);
         let mut entries = Vec::new();
-        if let Some(copy) = copy {
-            copy.for_each_entry(|id, state, heartbeat| match state {
-                InstanceState::Left => {}
-                _ if health.is_recent(heartbeat) => {
-                    entries.push((Arc::clone(id), DisplayedState::Stated(state)))
-                }
-                _ => entries.push((Arc::clone(id), DisplayedState::Unhealthy)),
-            });
-        }
+        for_each_entry(pod, simulation, |id, state, _| entries.push((Arc::clone(id), state)))?;
         Some(Self(entries))
     }
 
@@ -54,4 +37,29 @@ impl Entries {
         let index = self.0.binary_search_by(|(other, _)| (**other).cmp(id)).ok()?;
         Some(self.0[index].1)
     }
+}
+
+/// Visits each entry with its heartbeat, in Unix seconds. `None` as for [`Entries::of`].
+pub(super) fn for_each_entry(
+    pod: &Pod,
+    simulation: &Simulation,
+    mut visit: impl FnMut(&Arc<str>, DisplayedState, i64),
+) -> Option<()> {
+    let process = pod.process.as_deref()?;
+    let copy = if process.ring_slot(RingKind::Ingester).is_some() {
+        RingCopy::from_process(process)
+    } else {
+        process.swim.as_ref()?;
+        let key = simulation.world.rings.iter().position(|kind| *kind == RingKind::Ingester)?;
+        process.kv.store.get(Key(key as u8)).map(RingCopy::Gossiped)
+    };
+    let health = process.heartbeat_health(&simulation.world);
+    if let Some(copy) = copy {
+        copy.for_each_entry(|id, state, heartbeat| match state {
+            InstanceState::Left => {}
+            _ if health.is_recent(heartbeat) => visit(id, DisplayedState::Stated(state), heartbeat),
+            _ => visit(id, DisplayedState::Unhealthy, heartbeat),
+        });
+    }
+    Some(())
 }

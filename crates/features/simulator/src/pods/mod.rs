@@ -1,9 +1,10 @@
 //! A run at one instant, as data for the Pods view.
 
-mod bars;
+pub(crate) mod bars;
 pub mod details;
 mod entries;
 pub mod flow;
+pub mod gossip;
 mod groups;
 mod lines;
 mod requests;

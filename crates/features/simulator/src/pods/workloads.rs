@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use ringside_draw::palette::{OWNER_HUE_COUNT, Role};
 use ringside_draw::pods::picture::{Mark, PodCard, PodStatus, RequestKind, RingArc, RingUse, Tile, Workload};
+use ringside_draw::state_style::severity_rank;
 use ringside_engine::base::sort;
 use ringside_engine::base::text::common_prefix;
 use ringside_engine::dskit::ring::DisplayedState;
@@ -73,16 +74,10 @@ impl CardMaker<'_> {
 
     fn workload(&self, target: Target, pods: &[&Pod]) -> Option<Workload> {
         let pods: Vec<_> = pods.iter().copied().filter(|pod| pod.target == target).collect();
-        let group_name = |pod: &&Pod| &*self.simulation.world.options.groups[pod.group as usize].name;
-        let first_name = group_name(pods.first()?);
-        let name = match common_prefix(pods.iter().map(group_name))
-            .trim_end_matches('-')
-            .trim_end_matches("-zone")
-        {
-            _ if pods.iter().all(|pod| group_name(pod) == first_name) => first_name,
-            "" => target.name(),
-            prefix => prefix,
-        };
+        if pods.is_empty() {
+            return None;
+        }
+        let name = name_workload(&pods, self.simulation);
         let mut zones: Vec<_> = pods.iter().map(|pod| pod.zone_number).collect();
         zones.sort_unstable();
         zones.dedup();
@@ -229,25 +224,49 @@ impl CardMaker<'_> {
     }
 
     pub(super) fn colour_of(&self, id: &str) -> Role {
-        self.simulation.pod(id).map_or(Role::LineStrong, |pod| self.colours[pod.index as usize])
+        colour_of(id, self.colours, self.simulation)
     }
 
     pub(super) fn arcs(&self, pod: &Pod) -> Option<Vec<RingArc>> {
-        let Entries(entries) = Entries::of(pod, self.simulation)?;
-        let mut arcs: Vec<_> = entries
-            .iter()
-            .map(|(id, state)| RingArc {
-                colour: self.colour_of(id),
-                is_unhealthy: *state == DisplayedState::Unhealthy,
-            })
-            .collect();
-        // This keeps a zone together, so that its loss doesn't hollow every merged arc.
-        sort::by_key(&mut arcs, |arc| arc.colour);
-        let count = arcs.len().min(MAX_ARCS);
-        let merge = |index: usize| {
-            let part = &arcs[index * arcs.len() / count..(index + 1) * arcs.len() / count];
-            RingArc { is_unhealthy: part.iter().any(|arc| arc.is_unhealthy), ..part[part.len() / 2] }
-        };
-        Some((0..count).map(merge).collect())
+        let merged = merge_entries(&Entries::of(pod, self.simulation)?, self.colours, self.simulation);
+        let to_arc = |(colour, state)| RingArc { colour, is_unhealthy: state == DisplayedState::Unhealthy };
+        Some(merged.into_iter().map(to_arc).collect())
+    }
+}
+
+pub(super) fn colour_of(id: &str, colours: &[Role], simulation: &Simulation) -> Role {
+    simulation.pod(id).map_or(Role::LineStrong, |pod| colours[pod.index as usize])
+}
+
+/// The arcs of a small ring. One that stands for several entries has the worst of their states.
+pub(super) fn merge_entries(
+    Entries(entries): &Entries,
+    colours: &[Role],
+    simulation: &Simulation,
+) -> Vec<(Role, DisplayedState)> {
+    let mut arcs: Vec<_> =
+        entries.iter().map(|(id, state)| (colour_of(id, colours, simulation), *state)).collect();
+    // This keeps a zone together, so that its loss doesn't hollow every merged arc.
+    sort::by_key(&mut arcs, |(colour, _)| *colour);
+    let count = arcs.len().min(MAX_ARCS);
+    let merge = |index: usize| {
+        let part = &arcs[index * arcs.len() / count..(index + 1) * arcs.len() / count];
+        let (colour, middle) = part[part.len() / 2];
+        (
+            colour,
+            part.iter().map(|(_, state)| *state).min_by_key(|state| severity_rank(*state)).unwrap_or(middle),
+        )
+    };
+    (0..count).map(merge).collect()
+}
+
+/// There is at least one pod, and all have the same target.
+pub(super) fn name_workload<'a>(pods: &[&Pod], simulation: &'a Simulation) -> &'a str {
+    let group_name = |pod: &&Pod| &*simulation.world.options.groups[pod.group as usize].name;
+    let first_name = group_name(&pods[0]);
+    match common_prefix(pods.iter().map(group_name)).trim_end_matches('-').trim_end_matches("-zone") {
+        _ if pods.iter().all(|pod| group_name(pod) == first_name) => first_name,
+        "" => pods[0].target.name(),
+        prefix => prefix,
     }
 }

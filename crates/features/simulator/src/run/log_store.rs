@@ -1,6 +1,7 @@
 //! Stores and filters the log lines of a run, as far as it has been simulated.
 
 use std::collections::VecDeque;
+use std::ops::RangeInclusive;
 use std::sync::Arc;
 
 use ringside_engine::base::logfmt::{Level, LogLine};
@@ -69,6 +70,14 @@ impl LogStore {
         while self.matching_numbers.back().is_some_and(|number| *number >= self.next_unfiltered) {
             self.matching_numbers.pop_back();
         }
+    }
+
+    pub(crate) fn within(
+        &self,
+        time: RangeInclusive<Instant>,
+    ) -> impl DoubleEndedIterator<Item = &StoredLogLine> {
+        let first = self.lines.partition_point(|line| line.at < *time.start());
+        self.lines.range(first..self.lines.partition_point(|line| line.at <= *time.end()).max(first))
     }
 
     /// Number of lines kept.

@@ -174,6 +174,11 @@ impl RunRecord {
         moment
     }
 
+    /// What the status said at an instant that has been simulated.
+    pub fn moment_at(&self, at: Instant) -> Moment {
+        self.moments.at(at)
+    }
+
     /// What the status has said during a stretch that has been simulated.
     pub fn outcome(&self, stretch: RangeInclusive<Instant>) -> EventOutcome {
         self.moments.outcome(stretch)

@@ -77,6 +77,7 @@ impl OutageStory {
         let previous = self.steps.len().checked_sub(1).map_or(at, |index| self.moments[index].0);
         let actions = Span::plain(&format!(" {}", list_actions(&self.run, previous)));
         self.steps.push(SheetStep {
+            new_run: None,
             caption: vec![Span { style: SpanStyle::Bold, text: name.to_owned() }, actions],
             time: format!("at {}", at.format_stopwatch(0)),
             content: Content::Cards(stretch.cards()),

@@ -7,7 +7,7 @@ use ringside_draw::geometry::{Point, Size};
 use ringside_draw::palette::Role;
 use ringside_draw::ring::{
     FlightTiming, Overlays, PaintedRing, Rect, RingCut, RingInteraction, RingPainter, RingTarget, RingView,
-    StreamCloud, Walk,
+    Round, StreamCloud, Walk,
 };
 use ringside_draw::scene::{Anchor, Layer, Scene, Style};
 use ringside_draw::snapshot::{Message, ProcessState};
@@ -178,6 +178,22 @@ impl ClusterDiagram {
         let messages = if self.partitions.len() == 1 { messages } else { &[] };
         self.flight_timing = timing;
         self.partitions.iter_mut().for_each(|partition| messages.clone_into(&mut partition.messages));
+    }
+
+    /// Shows no messages until the next update.
+    pub fn hide_traffic(&mut self) {
+        self.partitions.iter_mut().for_each(|partition| partition.messages.clear());
+    }
+
+    /// The ring as it was painted last. Of several, it is the one on whose side `pod` is.
+    pub fn painted_round(&self, pod: Option<u32>) -> Option<Round<'_>> {
+        let has_pod = |partition: &&PartitionView| {
+            let index = pod.and_then(|pod| partition.view.ingester_index(pod));
+            index.is_some_and(|index| !partition.overlays.unreachable.contains(&index))
+        };
+        let partition = self.partitions.iter().find(has_pod).unwrap_or(&self.partitions[0]);
+        let PaintedPartition { ring, view, .. } = partition.painted.as_ref()?;
+        Some(Round { layout: &ring.layout, view, walk: self.walk() })
     }
 
     fn update_partitions(

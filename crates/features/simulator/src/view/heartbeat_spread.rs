@@ -7,7 +7,8 @@
 
 use std::time::Duration;
 
-use ringside_draw::ring::{FollowedHeartbeat, HeartbeatHop, Hop, RingView};
+use ringside_draw::heartbeat::Hop;
+use ringside_draw::ring::{FollowedHeartbeat, HeartbeatHop, RingView};
 use ringside_engine::base::text::format_count;
 use ringside_engine::base::time::Instant;
 use ringside_engine::dskit::lifecycle::RingKind;
@@ -107,7 +108,7 @@ pub(crate) fn followed_view(
     })
 }
 
-/// The messages by which a recent heartbeat of a pod first reached each ingester. Another process on the way is left out.
+/// The messages by which a recent heartbeat of a pod first reached each other pod.
 /// `rewind` returns the simulation as it was at an earlier time.
 pub fn trace_recent_hops(
     simulation: &Simulation,
@@ -123,19 +124,13 @@ pub fn trace_recent_hops(
     replay.run_until(now);
     let Some((_, sent_at)) = sent_heartbeat(&replay) else { return Vec::new() };
 
-    let mut hops = Vec::new();
-    // For each pod, the last ingester on the way to it, and that one's depth.
-    let mut tellers = vec![(origin.index, 0); replay.pods.len()];
-    for AnimatedDelivery { delivery, .. } in animated_deliveries(&replay, Duration::ZERO) {
-        let (from, depth) = tellers[delivery.from as usize];
-        let to = delivery.to;
-        tellers[to as usize] = (from, depth);
-        if replay.pods[to as usize].is_ingester() {
-            tellers[to as usize] = (to, depth + 1);
-            hops.push(Hop { from, to, depth: depth + 1, after: delivery.heard.since(sent_at) });
-        }
-    }
-    hops
+    let to_hop = |AnimatedDelivery { delivery, hops, .. }| Hop {
+        from: delivery.from,
+        to: delivery.to,
+        depth: hops,
+        after: delivery.heard.since(sent_at),
+    };
+    animated_deliveries(&replay, Duration::ZERO).into_iter().map(to_hop).collect()
 }
 
 /// The followed heartbeat and when it was sent; `None` before it is sent.

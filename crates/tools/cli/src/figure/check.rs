@@ -10,6 +10,7 @@ use ringside_figure::block::quiz::Quiz;
 use ringside_figure::block::warning::Warning;
 use ringside_figure::block::{BlockError, BlockKind, Draft, FigureBlock, Review};
 use ringside_figure::spec::FigureSpec;
+use ringside_figure::storyboard::Storyboard;
 use ringside_simulator::share::RunLink;
 
 use super::blocks::read_table;
@@ -167,6 +168,14 @@ fn review_figure(path: &Path, found: &FoundBlock) -> (PageFigure, Review) {
     let (file, mut review) = review_draft(path, draft);
     if block.kind() == BlockKind::Table && review.errors.is_empty() {
         review.errors.extend(read_table(&block).err());
+    }
+    // Only such a story needs a run.
+    if review.errors.is_empty() && block.steps().iter().any(|step| step.caption.claims_failure()) {
+        match Storyboard::new(&block, file.as_deref()).and_then(Storyboard::finish) {
+            Ok(storyboard) => review.warnings.extend(storyboard.list_warnings()),
+            Err(error) => review.errors.push(error),
+        }
+        review.warnings.sort_by_key(|warning| warning.line);
     }
     (PageFigure { place: place_of(path, found.line), block, file }, review)
 }

@@ -61,7 +61,7 @@ impl Section {
             Self::Manual => &["learn.css", "manual.css"],
             Self::WhatIf => &["whatif.css", "lanes.css", "runs.css"],
             Self::Embed => &["editor.css"],
-            Self::Tour | Self::Present => &["player.css"],
+            Self::Tour | Self::Present => &["player.css", "player-page.css"],
         }
     }
 

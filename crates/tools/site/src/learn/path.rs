@@ -99,7 +99,7 @@ impl Part {
         }
     }
 
-    /// The name under which `player.js` remembers that a tour was finished.
+    /// The name under which `player-page.js` remembers that a tour was finished.
     pub(super) const fn tour(&self) -> Option<&'static str> {
         match self.target {
             Target::Tour => Some("tour"),

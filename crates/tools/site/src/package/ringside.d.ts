@@ -42,7 +42,7 @@ export interface RingsideAttributes {
   follow?: string;
   /** From 0.01 to 1000. */
   speed?: string;
-  play?: "visible" | "click";
+  play?: "visible" | "click" | "loop";
   controls?: "full" | "few" | "time" | "none";
   caption?: string;
   /** What the sentence below the ring says while nothing happens. */

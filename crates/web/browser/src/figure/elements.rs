@@ -13,7 +13,7 @@ use wasm_bindgen::prelude::*;
 use web_sys::{Element, HtmlCanvasElement, HtmlElement, HtmlInputElement, Node};
 
 use super::dom::{append_element, set_text_or_hide};
-use super::zone_menu::ZoneMenu;
+use super::menu::Menu;
 use crate::browser;
 use crate::browser::set_attributes;
 use crate::label_editor::LabelEditor;
@@ -24,7 +24,8 @@ pub(super) struct FigureElements {
     pub(super) canvas: HtmlCanvasElement,
     pub(super) label_editor: LabelEditor,
     /// `None` in a figure without controls.
-    pub(super) zone_menu: Option<ZoneMenu>,
+    pub(super) menu: Option<Menu>,
+    pub(super) controls: FigureControls,
     /// The author's hint on what users can try.
     pub(super) hint: Element,
     /// The goal that users should reach, and their progress towards it.
@@ -91,7 +92,7 @@ impl FigureElements {
         append_element::<Element>(&stream, "input", "figure-labels")?;
         append_element::<Element>(&stream, "p", "figure-labels-error")?.set_id("labels-error");
         let has_controls = controls != FigureControls::None;
-        let zone_menu = if has_controls { ZoneMenu::new(&container, &canvas) } else { None };
+        let menu = if has_controls { Menu::new(&container, &canvas) } else { None };
         let narration = append("p", "figure-sentence")?;
         let button_row = append("p", "figure-buttons")?;
         let control = |tag: &str, class: &str, shown_with: &[FigureControls]| {
@@ -136,7 +137,8 @@ impl FigureElements {
             site_url: site_url.to_owned(),
             container,
             canvas,
-            zone_menu,
+            menu,
+            controls,
             hint,
             goal,
             badges,
@@ -182,7 +184,13 @@ impl FigureElements {
 
     /// Updates the badges, the narration, the text alternative and the button labels. With reduced motion,
     /// "Play" becomes "Next event".
-    pub(super) fn update(&self, model: &FigureModel, narration: &str, badges: &[StatusBadge]) {
+    pub(super) fn update(
+        &self,
+        model: &FigureModel,
+        narration: &str,
+        badges: &[StatusBadge],
+        is_moving: bool,
+    ) {
         self.badges.set_text_content(None);
         for badge in badges.iter().chain(&model.line_badge()) {
             let class = match badge.service {
@@ -233,7 +241,7 @@ impl FigureElements {
             if model.is_partitioned() { "Heal the network" } else { "Cut the network in two" },
         );
         set_text(follow, if model.is_following() { "Stop following" } else { "Follow one heartbeat" });
-        let play_label = if model.is_playing() { "Pause" } else { "Play" };
+        let play_label = if is_moving { "Pause" } else { "Play" };
         set_text(play, if model.look.reduced_motion { "Next event" } else { play_label });
     }
 

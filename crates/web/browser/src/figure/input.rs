@@ -12,16 +12,15 @@ use ringside_draw::{Hover, step_around};
 use ringside_engine::base::time::Instant;
 use ringside_engine::loki::Labels;
 use ringside_engine::sim::Pod;
-use ringside_figure::Figure as FigureModel;
-use ringside_figure::rest::Rest;
+use ringside_figure::{Figure as FigureModel, FigureControls};
 use ringside_simulator::StopCondition;
-use ringside_simulator::actions::menu::zone::zone_commands;
+use ringside_simulator::actions::parts::forget;
 use wasm_bindgen::prelude::*;
 use web_sys::{Element, Event, HtmlElement, KeyboardEvent};
 
 use super::FigureState;
 use super::elements::{button_target, second_victim};
-use super::zone_menu::ZoneMenu;
+use super::menu::{Menu, Subject};
 use crate::label_editor::EditedStream;
 use crate::{browser, label_editor, pointer};
 
@@ -69,8 +68,7 @@ pub(super) fn attach_listeners(state: &Rc<RefCell<FigureState>>) {
         if state.model.look.reduced_motion {
             state.model.run_until(StopCondition::NextMilestone)
         } else {
-            state.rest = Rest::Overruled;
-            state.model.set_playing(!state.model.is_playing())
+            state.set_moving(!state.is_moving())
         }
     });
     for button in [&buttons.replay, &buttons.restart] {
@@ -98,10 +96,9 @@ pub(super) fn attach_listeners(state: &Rc<RefCell<FigureState>>) {
     });
     // The host page’s shortcuts see only the element, and can’t tell that the reader is typing.
     listen(&elements.label_editor.input, &["keydown"], |_, event| event.stop_propagation());
-    let Some(menu) = &elements.zone_menu else { return };
+    let Some(menu) = &elements.menu else { return };
     listen(&menu.container, &["click"], |state, event| {
-        let choice = state.elements.zone_menu.as_mut().and_then(|menu| menu.on_click(event));
-        let commands = choice.map(|(action, zone)| zone_commands(action, zone, state.model.simulation()));
+        let commands = state.elements.menu.as_mut().and_then(|menu| menu.on_click(event, &state.model));
         if let Some(commands) = commands.filter(|commands| !commands.is_empty()) {
             let _ = state.model.apply_all(commands);
             state.resume_playback();
@@ -132,7 +129,7 @@ impl GestureHandler for FigureState {
         self.model.hold_stream(is_on_stream);
         self.set_cursor(match hovered {
             None if is_on_stream => "stream",
-            Some(Hover::Zone(_)) if self.elements.zone_menu.is_some() => "zone",
+            Some(Hover::Zone(_)) if self.elements.menu.is_some() => "zone",
             Some(Hover::Node(_)) => "hits",
             _ => "",
         });
@@ -183,15 +180,15 @@ impl GestureHandler for FigureState {
             return;
         }
         // Between the ingesters of a zone, only a click close to one of them is meant for it.
-        let zone = self.zone_at(at).filter(|_| self.elements.zone_menu.is_some());
+        let zone = self.zone_at(at).filter(|_| self.elements.menu.is_some());
         if let Some(pod) =
             self.ingester_at(at, if zone.is_some() { HOVER_TOLERANCE } else { TOUCH_TOLERANCE })
         {
-            return self.kill_or_start(self.pod_name(pod));
+            return self.act_on(pod, at);
         }
         self.model.look.node = None;
-        if let Some((zone, menu)) = zone.zip(self.elements.zone_menu.as_mut()) {
-            menu.open(zone, at, &self.model);
+        if let Some((zone, menu)) = zone.zip(self.elements.menu.as_mut()) {
+            menu.open(Subject::Zone(zone), at, &self.model);
             self.model.look.hover = Some(Hover::Zone(zone));
         }
     }
@@ -227,18 +224,35 @@ impl FigureState {
 
     /// The zone whose menu is open, which stays highlighted.
     fn menu_zone(&self) -> Option<Hover> {
-        self.elements.zone_menu.as_ref()?.zone.map(Hover::Zone)
+        match self.elements.menu.as_ref()?.subject? {
+            Subject::Zone(zone) => Some(Hover::Zone(zone)),
+            Subject::DeadPod(_) => None,
+        }
     }
 
-    /// Returns whether the zone menu was open.
+    /// Returns whether the menu was open.
     fn close_menu(&mut self) -> bool {
-        let was_open = self.elements.zone_menu.as_mut().is_some_and(ZoneMenu::close);
+        let was_open = self.elements.menu.as_mut().is_some_and(Menu::close);
         self.model.look.hover.take_if(|_| was_open);
         was_open
     }
 
     fn pod_to_toggle(&self, is_applied: fn(&Pod) -> bool) -> Option<Arc<str>> {
         button_target(&self.model, is_applied).map(|(name, _)| name).or_else(|| self.model.pod_to_kill())
+    }
+
+    /// With all controls, a dead pod that still has an entry offers a choice.
+    fn act_on(&mut self, pod_index: u32, at: Point) {
+        let simulation = self.model.simulation();
+        let has_choice = self.elements.controls == FigureControls::Full
+            && simulation
+                .pods
+                .get(pod_index as usize)
+                .is_some_and(|pod| !pod.is_up() && forget(pod, simulation).is_some());
+        match self.elements.menu.as_mut().filter(|_| has_choice) {
+            Some(menu) => menu.open(Subject::DeadPod(pod_index), at, &self.model),
+            None => self.kill_or_start(self.pod_name(pod_index)),
+        }
     }
 
     fn kill_or_start(&mut self, name: Option<Arc<str>>) {
@@ -290,7 +304,12 @@ impl FigureState {
             "Escape" if self.close_menu() => {}
             "Escape" if self.model.is_following() => self.toggle_following(),
             "Escape" if selected.is_some() => self.model.look.node = None,
-            "Enter" | " " if selected.is_some() => self.kill_or_start(selected),
+            "Enter" | " " if let Some(pod) = self.model.look.node => {
+                let canvas = &self.elements.canvas;
+                let [x, y] =
+                    [canvas.client_width(), canvas.client_height()].map(|side| f64::from(side) / 2.0);
+                self.act_on(pod, Point::new(x, y));
+            }
             _ => return false,
         }
         true

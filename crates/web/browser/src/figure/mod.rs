@@ -5,9 +5,10 @@
 
 mod dom;
 mod elements;
+mod idle;
 mod input;
+mod menu;
 pub mod setup;
-mod zone_menu;
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -16,6 +17,7 @@ use std::time::Duration;
 use dom::set_text_or_hide;
 use elements::FigureElements;
 pub use elements::stylesheet;
+use idle::Idle;
 use ringside_draw::palette;
 use ringside_draw::pointer::PointerState;
 use ringside_engine::base::time::Instant;
@@ -47,9 +49,6 @@ const FRAME_BUDGET_MILLIS: f64 = 6.0;
 /// more than smooth animation.
 const SEEK_BUDGET_MILLIS: f64 = 24.0;
 
-/// As in `public/scripts/ringside.js`.
-const INITIAL_SPARE_HEIGHT: f64 = 400.0;
-
 /// A figure in a page. It stops when it is dropped.
 pub struct Figure {
     state: Rc<RefCell<FigureState>>,
@@ -76,8 +75,6 @@ struct FigureState {
     /// What is shown in place of the ring.
     view: Option<Box<dyn View>>,
     view_caption: Option<String>,
-    /// By how many pixels the element is lower than its style says, because its view needs no more.
-    spare_height: f64,
     host: HtmlElement,
     surface: Surface,
     elements: FigureElements,
@@ -88,6 +85,8 @@ struct FigureState {
     has_been_seen: bool,
     pointer: PointerState,
     rest: Rest,
+    /// Only a figure with `play="loop"` has it.
+    idle: Option<Idle>,
     /// Whether the run has reached the time at which the figure starts. Until then, the placeholder stays
     /// visible.
     is_ready: bool,
@@ -139,13 +138,13 @@ impl Figure {
         let mut model = FigureModel::new(options)?;
         model.look.reduced_motion = browser::prefers_reduced_motion();
         model.set_playing(autoplay == Autoplay::Visible && !model.look.reduced_motion);
+        let loops = autoplay == Autoplay::Loop && !model.look.reduced_motion;
         let elements = FigureElements::new(root, controls, site_url).ok_or(FigureError::NoCanvas)?;
         let surface = Surface::new(elements.canvas.clone()).ok_or(FigureError::NoCanvas)?;
         let state = Rc::new(RefCell::new(FigureState {
             model,
             view: None,
             view_caption: None,
-            spare_height: INITIAL_SPARE_HEIGHT,
             recovery_point: RecoveryPoint::register(host.clone().into()),
             host,
             surface,
@@ -154,7 +153,8 @@ impl Figure {
             is_visible: true,
             has_been_seen: false,
             pointer: PointerState::default(),
-            rest: Rest::default(),
+            rest: if loops { Rest::Resting } else { Rest::default() },
+            idle: loops.then(Idle::default),
             is_ready: false,
             frame_request_id: None,
             frame_callback: None,
@@ -218,8 +218,9 @@ impl Figure {
 
     /// Starts or pauses playback.
     pub fn set_playing(&self, playing: bool) {
-        self.state.borrow_mut().rest = Rest::Overruled;
-        self.update_model(|model| model.set_playing(playing));
+        let mut state = self.state.borrow_mut();
+        state.set_moving(playing);
+        state.request_frame();
     }
 
     /// Seeks to a time, given in seconds since the start.
@@ -360,8 +361,16 @@ impl FigureState {
         self.surface.colours = palette::theme_colours(is_dark);
     }
 
-    /// Requests an animation frame, unless one is pending.
+    /// Has the next animation frame draw the whole figure.
     fn request_frame(&mut self) {
+        if let Some(idle) = &mut self.idle {
+            idle.is_ring_painted = false;
+        }
+        self.request_any_frame();
+    }
+
+    /// Requests an animation frame, unless one is pending.
+    fn request_any_frame(&mut self) {
         // An off-screen figure still needs frames while it starts up, so that it is ready when it scrolls
         // into view, and until a seek or a search has finished.
         let is_active = self.is_visible || !self.is_ready || self.model.is_busy();
@@ -384,6 +393,9 @@ impl FigureState {
         let deadline = browser::performance_now()
             + if self.model.is_busy() { SEEK_BUDGET_MILLIS } else { FRAME_BUDGET_MILLIS };
         let elapsed = Duration::from_secs_f64((elapsed_millis / 1000.0).clamp(0.0, 1.0));
+        if self.draw_loop(elapsed) {
+            return self.request_any_frame();
+        }
         let was_seeking = self.model.is_seeking();
         let frame = self.model.advance_frame(elapsed, || browser::performance_now() < deadline);
         let search_error = frame.found.as_ref().and_then(|found| found.clone().err());
@@ -416,7 +428,7 @@ impl FigureState {
         }
         if self.model.is_playing() || self.model.is_busy() || is_walking {
             self.request_frame();
-        } else {
+        } else if !self.start_loop() {
             self.last_frame_at = None;
         }
     }
@@ -435,9 +447,6 @@ impl FigureState {
                     scene.clear();
                     view.paint(&self.model, size, scene);
                 });
-                if let Some(wanted) = view.wanted_height() {
-                    self.fit_height(size.height - wanted);
-                }
             }
             return false;
         }
@@ -445,22 +454,14 @@ impl FigureState {
             self.model.start_walk();
         }
         let is_walking = self.model.advance_walk(elapsed);
+        if self.is_looping() {
+            self.model.hide_traffic();
+        }
         if let Some(size) = self.surface.fit_to_element() {
             self.surface.paint(|scene| self.model.paint(size, scene));
         }
         self.elements.label_editor.update(&self.model);
         is_walking
-    }
-
-    /// A little unused room stays, so that a longer sentence doesn't move the page below.
-    fn fit_height(&mut self, unused: f64) {
-        const MAX_UNUSED_HEIGHT: f64 = 40.0;
-        const MAX_SPARE_HEIGHT: f64 = 900.0;
-
-        if !(-1.0..=MAX_UNUSED_HEIGHT).contains(&unused) {
-            self.spare_height = (self.spare_height + unused).clamp(0.0, MAX_SPARE_HEIGHT).floor();
-            let _ = self.host.style().set_property("--spare", &format!("{}px", self.spare_height));
-        }
     }
 
     /// Queues events for the new milestones, and finishes the search if it has a result.
@@ -494,12 +495,12 @@ impl FigureState {
         let stream_key = model.ring_view().stream.as_ref().map_or(0, |stream| stream.key);
         let lines = model.line_status().map(|lines| (lines.label(), lines.rests_on_replay));
         let key =
-            format!("{narration}{lines:?}{stream_key}{}{:?}", model.is_playing(), model.selected_pod_name());
+            format!("{narration}{lines:?}{stream_key}{}{:?}", self.is_moving(), model.selected_pod_name());
         if key == self.text_cache_key && badges == self.badges {
             return;
         }
         self.text_cache_key = key;
-        self.elements.update(model, &narration, &badges);
+        self.elements.update(model, &narration, &badges, self.is_moving());
         if let Some(description) = self.view.as_ref().and_then(|view| view.describe()) {
             let _ = self.elements.canvas.set_attribute("aria-label", &description);
         }

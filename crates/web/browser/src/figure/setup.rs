@@ -32,7 +32,6 @@ pub fn start_figure(
         (Some(text), _) => FigureSpec::from_permalink(RunLink::from_file(&text)?, attribute)?,
         (None, None) => resolve_options(attribute, file.as_deref()).map_err(locate)?,
     };
-    let _ = host.style().remove_property("--spare");
     let figure = Figure::with_options(host, root, options, site_url)?;
     figure.state.borrow_mut().view = view;
     Ok(figure)

@@ -4,7 +4,6 @@ mod heartbeat;
 mod stream;
 mod tokens;
 
-pub use heartbeat::{Heartbeat, Hop};
 pub use stream::HANDLE_RADIUS;
 
 use ringside_engine::dskit::ring::InstanceState;
@@ -16,6 +15,7 @@ use super::occupancy::Occupancy;
 use super::view::IngesterView;
 use super::{PaintedRing, Rect, RingPainter, band, discs};
 use crate::geometry::Point;
+use crate::heartbeat::Heartbeat;
 use crate::palette::Role;
 use crate::scene::{Anchor, Scene, Style};
 use crate::snapshot::ProcessState;
@@ -84,7 +84,7 @@ impl RingPainter<'_> {
         }
 
         if let Some(spread) = &heartbeat {
-            painter.paint_spread(spread, scene);
+            painter.paint_spread(spread, parts.heartbeat.is_some_and(|it| it.shown_for.is_some()), scene);
         } else if parts.stream {
             painter.paint_stream(scene);
         } else if parts.explains_tokens && !self.overlays.is_compact {

@@ -104,6 +104,12 @@ impl Context<'_> {
             ref words if let Some(index) = words.iter().find_map(|word| self.find_gateway(word)) => {
                 meaning.actions = at(self.at, vec![parse_gateway_action(words, index)?]);
             }
+            ref words if let Some(index) = words.iter().find_map(|word| self.find_missing_gateway(word)) => {
+                return Err(ActionError::Cluster(format!(
+                    "There is no such gateway. Add a line “gateway: {}” above the first step.",
+                    index + 1
+                )));
+            }
             ref words => meaning.actions = at(self.at, self.parse(words)?),
         }
         Ok(meaning)
@@ -405,6 +411,11 @@ impl Context<'_> {
     fn find_gateway(&self, name: &str) -> Option<u8> {
         let mut indices = 0..self.simulation.settings().gateways;
         indices.find(|index| gateway_name(*index) == name).filter(|_| !self.has_pod(name))
+    }
+
+    fn find_missing_gateway(&self, name: &str) -> Option<u8> {
+        let index = name.rsplit('-').next()?.parse().ok().filter(|index| *index < u8::MAX)?;
+        (gateway_name(index) == name && !self.has_pod(name)).then_some(index)
     }
 
     fn has_pod(&self, selector: &str) -> bool {

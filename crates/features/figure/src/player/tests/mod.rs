@@ -1,8 +1,10 @@
 //! Tests the player.
 
+mod gossip;
 mod parts;
 mod short;
 mod tour;
+mod words;
 
 use ringside_draw::pods::flow::lines::FlowPicture;
 use ringside_draw::pods::flow::motion::Pace;
@@ -18,7 +20,7 @@ const PHONE: Size = Size { width: 374.0, height: 520.0 };
 const FRAME: Duration = Duration::from_millis(250);
 
 fn open(text: &str) -> Player {
-    Player::new(&FigureBlock::find_in(text).unwrap()).unwrap()
+    Player::new(&FigureBlock::find_in(text).unwrap(), None).unwrap()
 }
 
 /// Steps count from 1, as in the address.
@@ -142,7 +144,7 @@ fn every_view_fits_its_room() {
 
 #[test]
 fn a_block_that_is_no_story_or_needs_a_file_is_refused_with_the_reason() {
-    let refuse = |text| Player::new(&FigureBlock::parse(text).unwrap()).err().unwrap().to_string();
+    let refuse = |text| Player::new(&FigureBlock::parse(text).unwrap(), None).err().unwrap().to_string();
     assert!(refuse("ingesters: 3").contains("“step: One pod crashes”"));
     assert!(refuse("step: a\nring: ring.json").starts_with("Line 2"));
     assert!(refuse("step: a\nview: pie").starts_with("Line 2"));

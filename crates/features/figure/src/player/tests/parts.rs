@@ -1,5 +1,7 @@
 //! The line `draw`.
 
+use ringside_draw::sheet::Content;
+
 use super::*;
 use crate::storyboard::Storyboard;
 
@@ -19,18 +21,34 @@ fn draw_changes_no_verdict_and_no_run() {
 
     for step in 1..=drawn.steps.len() {
         assert_eq!(go_to(&mut drawn, step).verdicts, go_to(&mut whole, step).verdicts, "step {step}");
-        assert_eq!(drawn.simulate_link(), whole.simulate_link());
+        assert_eq!(drawn.simulate_link().scenario, whole.simulate_link().scenario);
     }
 }
 
 #[test]
-fn only_the_player_uses_it() {
-    let story = format!("{THREE_PODS}step: a\ndraw: pushes\nstep: b\npicture: ring\ndraw: tokens");
-    let tell = |text: &str| {
-        Storyboard::new(&FigureBlock::parse(text).unwrap(), None).unwrap().finish().unwrap().to_json(440.0)
+fn an_image_keeps_its_cards_unless_a_picture_is_named_or_the_ring_is_implied() {
+    let has_cards = |lines: &str| {
+        let block = FigureBlock::parse(&format!("{THREE_PODS}step: a\n{lines}")).unwrap();
+        matches!(
+            Storyboard::new(&block, None).unwrap().finish().unwrap().panels[0].shown.content,
+            Content::Cards(_)
+        )
     };
 
-    assert_eq!(tell(&story), tell(&without_draw(&story)));
+    assert_eq!(["", "draw: pushes"].map(has_cards), [true; 2]);
+    assert_eq!(
+        ["draw: pods, pushes", "draw: tokens", "draw: gossip", "picture: pods"].map(has_cards),
+        [false; 4]
+    );
+}
+
+#[test]
+fn a_line_picture_counts_as_the_first_word_of_draw() {
+    let picture = |lines| draw(&mut open_at(&format!("{THREE_PODS}step: a\n{lines}"), 1), LAPTOP);
+
+    assert_eq!(picture("picture: ring"), picture("draw: ring"));
+    assert_eq!(picture("draw: tokens\npicture: ring"), picture("draw: tokens"));
+    assert_ne!(picture("draw: ring"), picture("draw: tokens"));
 }
 
 #[test]
@@ -124,15 +142,16 @@ fn a_heartbeat_repeats_and_with_reduced_motion_only_shows_its_end() {
 #[test]
 fn an_unknown_part_or_one_of_another_picture_is_an_error_in_its_line() {
     for (lines, reason) in [
-        ("draw: pushes, gossip", "Enter pushes, queries"),
-        ("draw: tokens", "“picture: ring”"),
-        ("draw: storage\npicture: ring", "“picture: pods”"),
-        ("draw: pushes\nview: copies", "“picture: pods”"),
+        ("draw: pushes, wires", "Enter pods, ring or gossip"),
+        ("draw: pushes, gossip", "a part of the picture “pods”"),
+        ("draw: tokens, storage", "this step draws “ring”"),
+        ("draw: storage\npicture: ring", "a part of the picture “pods”"),
+        ("draw: ring, gossip", "only one picture"),
         ("draw: heartbeat of loki-9\npicture: ring", "loki-9"),
         ("draw: heartbeat of loki-0, tokens\npicture: ring", "a step of its own"),
     ] {
         let block = FigureBlock::parse(&format!("{THREE_PODS}step: a\n{lines}"));
-        let error = block.and_then(|block| Player::new(&block).map(drop)).unwrap_err().to_string();
+        let error = block.and_then(|block| Player::new(&block, None).map(drop)).unwrap_err().to_string();
 
         assert!(error.starts_with("Line 4") && error.contains(reason), "{error}");
     }
@@ -142,7 +161,7 @@ fn an_unknown_part_or_one_of_another_picture_is_an_error_in_its_line() {
 fn any_cluster_can_be_drawn_in_parts() {
     for cluster in ["ingesters: 1\nreplication-factor: 1", "ingesters: 40\nzones: 3", "mode: simple-scalable"]
     {
-        for lines in ["draw: pushes, queries, storage", "picture: ring\ndraw: tokens, stream"] {
+        for lines in ["draw: pushes, queries, storage", "draw: tokens, stream", "draw: gossip"] {
             let mut player = open_at(&format!("{cluster}\nstep: a\n{lines}"), 1);
             for room in [LAPTOP, PHONE] {
                 let mut scene = Scene::default();

@@ -4,10 +4,12 @@
 
 use std::time::Duration;
 
-use ringside_browser::{browser, canvas2d, surface};
+use ringside_browser::{browser, canvas2d};
 use ringside_draw::geometry::{Point, Size};
+use ringside_draw::palette::colour_table;
 use ringside_draw::scene::Scene;
 use ringside_figure::block::FigureBlock;
+use ringside_figure::player::markup::render_markup;
 use ringside_figure::player::{self, Fit};
 use wasm_bindgen::prelude::*;
 use web_sys::HtmlCanvasElement;
@@ -16,10 +18,23 @@ use web_sys::HtmlCanvasElement;
 const PLAY_BUDGET_MILLIS: f64 = 8.0;
 const SEEK_BUDGET_MILLIS: f64 = 40.0;
 
+/// The elements of a player in a figure.
+#[wasm_bindgen(js_name = playerMarkup)]
+pub fn player_markup() -> String {
+    render_markup(None)
+}
+
+/// It comes with the module, because a host's Content Security Policy may allow no other style sheet.
+#[wasm_bindgen(js_name = playerStylesheet)]
+pub fn player_stylesheet() -> String {
+    include_str!("../../../../../../style/pages/player.css").to_owned()
+}
+
 #[wasm_bindgen]
 pub struct Player {
     model: player::Player,
     scene: Scene,
+    colours: Vec<String>,
     pixel_buffer: Vec<u8>,
     /// From the scene to the canvas, in CSS pixels.
     scale: f64,
@@ -28,9 +43,15 @@ pub struct Player {
 #[wasm_bindgen]
 impl Player {
     #[wasm_bindgen(constructor)]
-    pub fn new(text: &str) -> Result<Self, JsError> {
-        let model = player::Player::new(&FigureBlock::parse(text)?)?;
-        Ok(Self { model, scene: Scene::default(), pixel_buffer: Vec::new(), scale: 1.0 })
+    pub fn new(text: &str, file: Option<String>) -> Result<Self, JsError> {
+        let model = player::Player::new(&FigureBlock::parse(text)?, file.as_deref())?;
+        Ok(Self { model, scene: Scene::default(), colours: Vec::new(), pixel_buffer: Vec::new(), scale: 1.0 })
+    }
+
+    /// `read` returns the value of a CSS property, as #rrggbb.
+    pub fn recolour(&mut self, read: &js_sys::Function) {
+        let colour = |name: &str| read.call1(&JsValue::NULL, &name.into()).ok()?.as_string();
+        self.colours = colour_table(|name| colour(name).unwrap_or_default());
     }
 
     /// The title and the steps, as JSON.
@@ -73,8 +94,7 @@ impl Player {
             let _ = canvas.style().set_property(name, &format!("{}px", f64::from(pixels) / screen_ratio));
         }
         if let Ok(Some(context)) = canvas.get_context("2d") {
-            let colours = surface::theme_colours();
-            canvas2d::draw(context.unchecked_ref(), &self.scene, &colours, &mut self.pixel_buffer, size);
+            canvas2d::draw(context.unchecked_ref(), &self.scene, &self.colours, &mut self.pixel_buffer, size);
         }
     }
 

@@ -1,4 +1,4 @@
-//! What `public/scripts/story.js` shows, and what the Embed page exports.
+//! What `public/scripts/story.js` prints and frames, and what the Embed page exports.
 
 #![allow(unreachable_pub, reason = "what the script calls must be public")]
 
@@ -41,9 +41,10 @@ impl Story {
         Ok(self.0.advance(&mut || browser::performance_now() < deadline)?)
     }
 
-    /// The steps as JSON, with cards that have this width.
-    pub fn steps(&self, width: f64) -> String {
-        self.0.to_json(width).to_string()
+    /// A light SVG for each step.
+    #[wasm_bindgen(js_name = stepImages)]
+    pub fn step_images(&self) -> Vec<String> {
+        self.0.paint_each_step().into_iter().map(|picture| Image(picture).svg(false)).collect()
     }
 
     pub fn image(&mut self) -> Result<Image, JsError> {
