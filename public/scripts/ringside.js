@@ -81,8 +81,8 @@ place.replaceSync(`
   :host([height]) { min-height: 0; max-height: none; }
   :host([data-steps]) { --more: 0px; display: grid; grid-template: minmax(0, 1fr) / minmax(0, 1fr); aspect-ratio: auto; height: auto; min-height: var(--least-height, 0); max-height: none; container-type: inline-size; }
   :host([data-steps="tall"]) { --more: 200px; }
-  :host([data-steps]) :is(slot, .figure) { display: block; grid-area: 1 / 1; height: calc(var(--story-height, 620px) + var(--more)); min-height: 100%; max-height: 100%; }
-  @container (width < 600px) { slot, .figure { --story-height: 640px; } }
+  :host([data-steps]) :is(slot, .story) { display: block; grid-area: 1 / 1; height: calc(var(--story-height, 620px) + var(--more)); min-height: 100%; max-height: 100%; }
+  @container (width < 600px) { slot, .story { --story-height: 640px; } }
   :host([hidden]) { display: none; }
   ::slotted(:is(img, picture)) { display: block; max-width: 100%; max-height: 100%; }
   ::slotted(svg) { display: block; width: 100%; height: 100%; }`);
