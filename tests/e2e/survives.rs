@@ -146,11 +146,9 @@ fn the_tour_of_pasted_values_plays_by_keyboard_and_leads_to_the_steps_of_its_cha
     page.wait_for_text("#tour", "Tour your cluster");
     page.click("#tour a");
 
-    page.wait_for_text("#headline", "This is your cluster.");
-    page.wait_for_text("#table", "See the table");
+    page.wait_for_text("#headline", "You can lose a write pod, but not your gateway.");
     for (headline, verdict) in [
         ("If you run helm upgrade", "need a retry"),
-        ("If a write pod crashes, nothing fails.", "no spare"),
         ("If a gateway’s node is lost, requests fail.", "Pushes fail"),
         ("a new gateway starts", "Pushes work again"),
         ("run a second gateway pod", "Log lines are safe"),
@@ -165,6 +163,12 @@ fn the_tour_of_pasted_values_plays_by_keyboard_and_leads_to_the_steps_of_its_cha
     page.wait_for_text("#go", "How to make this change");
     page.click("#go");
     page.wait_for_text("#route", "replicas: 2");
+
+    page.navigate("tour/");
+    page.wait_for_text("#headline", "This is your cluster.");
+    page.wait_for_text("#table", "See the table");
+    page.click("#steps [title=Gossip]");
+    page.wait_for_text("#headline", "share the ring by gossip");
     page.assert_console_is_clean();
 }
 
@@ -177,6 +181,7 @@ fn a_row_plays_its_own_event_whose_block_opens_on_the_embed_page() {
     page.click("#go");
     page.wait_for_text("#headline", "If two write pods crash at once, requests fail.");
 
+    page.click("#simulated");
     page.click("#embed");
     page.wait_until("the block is in the editor", |page| {
         let block = page.eval("return document.querySelector('#block')?.value ?? ''", &[]);

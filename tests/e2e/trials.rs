@@ -235,7 +235,7 @@ fn a_refused_chart_version_keeps_its_reason_and_an_accepted_one_outlasts_another
 fn embed_warns_that_the_captions_are_those_of_another_cluster() {
     let site = Site::start();
     let page = Page::open_at(&site.address, "whatif/survives-three.html", Screen::DESKTOP);
-    page.click("#tour a");
+    page.click("#tour p a");
     page.wait_for_text("#headline", "This is an example cluster.");
     page.click("#embed");
     page.click("#use-mine:enabled");

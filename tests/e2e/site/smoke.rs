@@ -50,7 +50,7 @@ const MODULE_BUDGETS: [(&str, u32, u32); 9] = [
     ("plan", 1_030, 1_251),
     ("player", 946, 1_141),
     ("simulator", 1_229, 1_512),
-    ("whatif", 1_298, 1_579),
+    ("whatif", 1_335, 1_625),
 ];
 
 #[test]

@@ -90,7 +90,8 @@ fn finish(query: &WhatIfQuery, table: QueryTable) -> Result<Value, WhatifError> 
     table["markdown"] = report.write_table::<Markdown>(SITE_PLACEHOLDER).text.into();
     let guides = render_guides(report.table.given().shape, report.recommended_guide());
     let first_fix = report.recommendation.iter().flatten().find_map(render_first_fix).unwrap_or_default();
-    let tour = render_tour(&report.table, report.tour().as_ref());
+    let tour = report.tour();
+    let ways_in = render_tour(&report.table, tour.as_ref());
     let remedy = match report.recommendation? {
         Some(best) => render_remedy(&best)?,
         None if report.table.is_broken() => render_waiting_remedy(&report.table),
@@ -106,8 +107,8 @@ fn finish(query: &WhatIfQuery, table: QueryTable) -> Result<Value, WhatifError> 
             }
         },
     };
-    let html = json!({ "tour": tour.0, "remedy": remedy.0, "guides": guides.0, "first-fix": first_fix.0 });
-    Ok(json!({ "html": html, "share": share, "table": table }))
+    let html = json!({ "tour": ways_in.0, "remedy": remedy.0, "guides": guides.0, "first-fix": first_fix.0 });
+    Ok(json!({ "html": html, "share": share, "table": table, "tour": tour.map(|tour| tour.block) }))
 }
 
 fn name_subject(query: &WhatIfQuery) -> &'static str {
@@ -123,8 +124,12 @@ fn name_subject(query: &WhatIfQuery) -> &'static str {
 fn render_tour(table: &QueryTable, tour: Option<&Tour>) -> Markup {
     html! {
         @if let Some(tour) = tour {
-            a class="button primary plays" href=(tour.address_in_path()) { span { "Tour " (name_subject(&table.query)) } }
-            p { "See these answers in " (spell_number(tour.steps.len())) " steps, or play one row of the table." }
+            @let address = tour.address_in_path();
+            a class="button primary plays" href={ (address) "&step=" (tour.survival_start + 1) } { span { "Tour " (name_subject(&table.query)) } }
+            p {
+                "See these answers in " (spell_number(tour.steps.len() - tour.survival_start)) " steps, or play one row of the table. "
+                a href=(address) { "Start with the ring and gossip" } "."
+            }
         } @else if !table.is_broken() && !table.is_complete() {
             button type="button" class="primary plays" disabled { "Preparing the tour…" }
         }

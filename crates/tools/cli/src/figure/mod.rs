@@ -61,7 +61,7 @@ pub(crate) struct FigureCommand {
     #[arg(long)]
     stream: Option<String>,
     /// The picture: ring, pods, copies, messages, beliefs, wave, lanes or outage. A cluster's files have three more views:
-    /// `survives` is the table of what the cluster survives, `story` plays the table's worst row, and `tour` plays several rows and the change that helps most.
+    /// `survives` is the table of what the cluster survives, `story` plays the table's worst row, and `tour` explains the ring, gossip and the best change too.
     #[arg(long)]
     view: Option<String>,
     /// Draw 60 streams and which of them the last scaling step moved; `modulo` adds `hash mod N` beside the ring.

@@ -79,8 +79,7 @@ impl Manual {
         }
 
         let mut attachments = Vec::new();
-        for picture in
-            ["degraded.svg", "pods.svg", "scale-down.svg", "story.svg", "tour.svg", "tracks.svg", "worst.svg"]
+        for picture in ["degraded.svg", "pods.svg", "scale-down.svg", "story.svg", "tracks.svg", "worst.svg"]
         {
             let content = pack::read(&root.join("docs").join(picture))?;
             attachments.push(OutputFile { path: format!("manual/{picture}"), content });

@@ -3,7 +3,7 @@
 use ringside_change::event::Event;
 use ringside_change::outcome::{EventOutcome, LineOutcome, RequestLevel};
 use ringside_change::words::describe_event;
-use ringside_engine::base::text::join_sentences;
+use ringside_engine::base::text::{capitalize, join_sentences};
 use ringside_survival::remedy::Remedy;
 
 use super::event_captions::{EventWords, RETRIES_AT_GATEWAY, name_requests};
@@ -101,10 +101,10 @@ impl Recommendation {
         format!("One change helps: {title}. {}", self.describe_cost())
     }
 
-    /// `is_same` says whether the tour has just shown this event without the change.
-    pub(super) fn describe_gain(&self, gain: Gain, words: &EventWords, is_same: bool) -> String {
+    /// The tour has just shown `before`, without the change.
+    pub(super) fn describe_gain(&self, gain: Gain, before: &EventWords, words: &EventWords) -> String {
         let change = self.name_change();
-        let event = if is_same {
+        let event = if before.event == words.event {
             format!("This is the same {}, with {change}.", name_event(words))
         } else {
             format!("This is what happens if {}, with {change}.", describe_event(words.shape, words.event))
@@ -113,7 +113,8 @@ impl Recommendation {
         let setbacks = if has_other_setbacks { self.describe_setbacks() } else { String::new() };
 
         let headline = format!("Now {}.", gain.describe(words.outcome));
-        join_sentences([&*headline, &event, &describe_remainder(words), words.warn_of_minio(), &setbacks])
+        let remainder = describe_remainder(words, (gain == Gain::ShorterOutage).then_some(before));
+        join_sentences([&*headline, &event, &remainder, words.warn_of_minio(), &setbacks])
     }
 
     /// What follows “with”.
@@ -154,8 +155,8 @@ const fn name_event(words: &EventWords) -> &'static str {
     }
 }
 
-/// What the event still costs.
-fn describe_remainder(words: &EventWords) -> String {
+/// What the event still costs. `longer` is the same event with a longer outage.
+fn describe_remainder(words: &EventWords, longer: Option<&EventWords>) -> String {
     let EventOutcome { pushes, queries, lines, .. } = words.outcome;
     let retried = [pushes, queries].map(|requests| requests.level == RequestLevel::Retried);
     let requests = match words.failures() {
@@ -165,7 +166,20 @@ fn describe_remainder(words: &EventWords) -> String {
             let time = describe_unflushed_time(words.shape);
             return format!("You still lose the newest lines, because they aren’t flushed for {time}.");
         }
-        Some((requests, worst)) => format!("But {requests} fail {}.", words.describe_length(worst)),
+        Some((requests, worst)) => {
+            let length = words.describe_length(worst);
+            let earlier = longer.and_then(|longer| Some(longer.describe_length(longer.failures()?.1)));
+            match earlier.filter(|earlier| *earlier != length) {
+                Some(earlier) => {
+                    format!(
+                        "{} fail {length} instead of {}.",
+                        capitalize(&requests),
+                        earlier.trim_start_matches("for ")
+                    )
+                }
+                None => format!("But {requests} fail {length}."),
+            }
+        }
         None if pushes.level.max(queries.level) == RequestLevel::Unknown => {
             "Requests may still fail briefly.".to_owned()
         }

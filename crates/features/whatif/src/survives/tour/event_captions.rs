@@ -109,7 +109,12 @@ impl EventWords {
             _ => repair.to_owned(),
         };
         let standstill = self.outcome.awaits.map_or("", explain_repair);
-        join_sentences([&*ending, standstill, &self.sum_up_lines(), &self.sum_up_failures()])
+        join_sentences([&*ending, standstill, &self.sum_up()])
+    }
+
+    /// What the whole event does to log lines and to requests.
+    pub(super) fn sum_up(&self) -> String {
+        join_sentences([&*self.sum_up_lines(), &self.sum_up_failures()])
     }
 
     fn headline(&self) -> Headline {
@@ -271,6 +276,8 @@ impl EventWords {
             Event::GatewayLoss if outcome.has_failures() => {
                 let healthy = if is_alone {
                     "Loki itself is healthy".to_owned()
+                } else if shape.ingesters == 2 {
+                    format!("Both {} are healthy", plural_noun(shape))
                 } else {
                     format!("All {} are healthy", self.count_pods(shape.ingesters))
                 };

@@ -26,7 +26,7 @@ impl QueryTable {
         }
     }
 
-    fn introduce(&self) -> String {
+    pub(super) fn introduce(&self) -> String {
         let cluster = match &self.query.list_changes()[..] {
             [] => self.name_cluster().to_owned(),
             changes => format!("a trial: {} with {}", self.name_cluster(), format_list(changes)),
@@ -97,7 +97,7 @@ fn name_ingesters(shape: ClusterShape) -> String {
     match shape.ingesters {
         1 => format!("one {noun}"),
         count if count == copies => format!("{count} **{plural}**{zones}"),
-        count => format!("{copies} of your {count} **{plural}**{zones}"),
+        count => format!("{copies} of its {count} **{plural}**{zones}"),
     }
 }
 

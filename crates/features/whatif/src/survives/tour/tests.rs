@@ -2,7 +2,7 @@
 
 use ringside_change::event::Event;
 use ringside_change::outcome::{EventOutcome, LineOutcome};
-use ringside_draw::sheet::Tone;
+use ringside_draw::sheet::{Content, Picture, Tone};
 use ringside_engine::base::query;
 use ringside_figure::block::{Draft, FigureBlock};
 use ringside_figure::player::ways_on::{COMPARABLE_SETTINGS, WaysOn};
@@ -14,7 +14,7 @@ use ringside_testing::sweep;
 
 use super::change_captions::Gain;
 use super::event_captions::queries_fail_briefly;
-use super::{StepTopic, Tour};
+use super::{Sight, StepTopic, Tour};
 use crate::WhatIfQuery;
 use crate::cluster::examples::EXAMPLES;
 use crate::cluster::reading::ClusterReading;
@@ -73,18 +73,43 @@ fn shows_gain(gain: Gain, panel: &Panel, before: EventOutcome) -> bool {
     }
 }
 
+fn picture_of(panel: &Panel) -> &Picture {
+    let Content::View(picture) = &panel.shown.content else { panic!("{} has cards", panel.shown.describe()) };
+    picture
+}
+
+fn has_reached_all(panel: &Panel) -> bool {
+    let mut counts = picture_of(panel).scene.labels().filter_map(|(_, text)| text.split_once(" of "));
+    counts.any(|(heard, total)| heard == total)
+}
+
+/// Judges by the picture's labels and the quoted lines, as a reader does.
+fn shows_sight(sight: Sight, panel: &Panel, ingester_count: usize) -> bool {
+    let picture = picture_of(panel);
+    let count = |start: &str| picture.scene.labels().filter(|(_, text)| text.starts_with(start)).count();
+    let quotes_failure = panel.shown.errors.iter().any(|error| error.text.contains("failed to fast-join"));
+    match sight {
+        Sight::State(state) => count(state.name()) == 1,
+        Sight::OwnRing => quotes_failure && count("/ring on") == 2,
+        Sight::MergedRings => count("/ring") == 1 && count("ACTIVE") == ingester_count.min(6),
+        Sight::LastingSplit => count("/ring on") == 2,
+        Sight::LoneStart => quotes_failure && panel.shown.verdicts[0].tone == Tone::Fails,
+    }
+}
+
 /// Plays the story that the tour's link holds, and lists the steps that say something else than the table.
 pub(crate) fn list_disagreements(tour: &Tour, report: &SurvivalReport) -> Vec<String> {
     let text = block_in(&tour.address());
     let review = Draft::parse(&text).review(Ok(None));
     assert!(text == tour.block && review.errors.is_empty(), "{:?}\n{text}", review.errors);
-    let panels = Storyboard::new(&FigureBlock::parse(&text).unwrap(), None).unwrap().finish().unwrap().panels;
+    let storyboard = Storyboard::new(&FigureBlock::parse(&text).unwrap(), None).unwrap().finish().unwrap();
+    let mut faults: Vec<_> =
+        storyboard.list_warnings().iter().map(|warning| format!("{warning:?}")).collect();
+    let panels = storyboard.panels;
 
-    let mut faults = Vec::new();
     for (index, topic) in tour.steps.iter().enumerate() {
         // The caption of such a row says that queries fail for a moment, although its cell counts them as retried.
-        let is_announced =
-            matches!(*topic, StepTopic::Onset(row) | StepTopic::End(row) if queries_fail_briefly(row));
+        let is_announced = matches!(*topic, StepTopic::Onset(row) | StepTopic::End(row) | StepTopic::Whole(row) if queries_fail_briefly(row));
         let red_verdicts = |panels| {
             let [pushes, queries, lines] = red_verdicts(panels);
             [pushes, queries && !is_announced, lines]
@@ -94,6 +119,11 @@ pub(crate) fn list_disagreements(tour: &Tour, report: &SurvivalReport) -> Vec<St
             |outcome| red.into_iter().zip(harms(outcome)).all(|(is_red, is_harmed)| is_harmed || !is_red);
         let agrees = match *topic {
             StepTopic::Healthy => red == [false; 3],
+            StepTopic::Heartbeat => red == [false; 3] && has_reached_all(&panels[index]),
+            StepTopic::Gossip(sight) => {
+                shows_sight(sight, &panels[index], report.table.given().shape.ingesters)
+            }
+            StepTopic::Whole((_, outcome)) => red == harms(outcome),
             // A row with failures has to show one by the time that its step stops.
             StepTopic::Onset((_, outcome)) => {
                 is_within(outcome)
@@ -122,7 +152,7 @@ fn the_tour_of_each_example_agrees_with_its_table() {
     for (name, report) in examples.chain([("simple-scalable", report_of_values(SIMPLE_SCALABLE))]) {
         let tour = report.tour().unwrap();
 
-        assert_eq!(list_disagreements(&tour, &report), [""; 0], "{name}");
+        assert_eq!(list_disagreements(&tour, &report), [""; 0], "{name}\n{}", tour.block);
         assert_eq!(tour.block.contains("your cluster"), name == "simple-scalable", "{}", tour.block);
         assert_snapshot("whatif/tours", name, &tour.block);
     }
@@ -178,9 +208,10 @@ fn a_second_gateway_needs_no_preparation_because_no_pod_of_loki_restarts() {
 }
 
 #[test]
-fn a_tour_has_five_steps_if_no_change_helps_and_none_if_loki_does_not_work() {
+fn the_last_chapter_has_four_steps_if_no_change_helps_and_there_is_no_tour_if_loki_does_not_work() {
     let sound = "ingesters=3&storage=object-store&volumes=on&flush_on_shutdown=on&unready_pods=off&gateway=2";
-    assert_eq!(report_of(sound).tour().unwrap().steps.len(), 5);
+    let tour = report_of(sound).tour().unwrap();
+    assert_eq!(tour.steps.len() - tour.survival_start, 4);
     assert!(report_of("ingesters=1&replication_factor=3").tour().is_none());
 }
 
@@ -201,7 +232,10 @@ fn a_tour_shows_the_lost_node_that_may_take_minio_before_it_advises_another_stor
     let report = report_of_values(&format!("{SIMPLE_SCALABLE}\nminio: {{enabled: true}}\n"));
     let tour = report.tour().unwrap();
 
-    assert!(matches!(tour.steps[2], StepTopic::Onset((Event::NodeLoss, _))), "{}", tour.block);
+    let loses_node = |step: &StepTopic| {
+        matches!(step, StepTopic::Onset((Event::NodeLoss, _)) | StepTopic::Whole((Event::NodeLoss, _)))
+    };
+    assert!(tour.steps.iter().any(loses_node), "{}", tour.block);
     assert!(tour.block.contains("if that also takes MinIO, you lose all logs"), "{}", tour.block);
     assert_eq!(list_disagreements(&tour, &report), [""; 0]);
 }
@@ -241,4 +275,16 @@ fn the_upgrade_of_write_pods_with_one_copy_agrees_with_its_row() {
     let tour = report.tour().unwrap();
 
     assert_eq!(list_disagreements(&tour, &report), [""; 0], "{}", tour.block);
+}
+
+#[test]
+fn the_second_chapter_leaves_out_what_a_cluster_never_shows() {
+    let count_steps = |settings: &str| {
+        let report = report_of(&format!("ingesters=3&storage=object-store{settings}"));
+        let tour = report.tour().unwrap();
+        assert_eq!(list_disagreements(&tour, &report), [""; 0], "{}", tour.block);
+        tour.steps.iter().filter(|step| matches!(step, StepTopic::Heartbeat | StepTopic::Gossip(_))).count()
+    };
+
+    assert_eq!(["", "&heartbeat_timeout=900", "&ring_store=consul"].map(count_steps), [6, 3, 0]);
 }
