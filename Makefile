@@ -261,7 +261,7 @@ fmt: toolchain
 # --all-targets leaves out the targets that don't run by default, so the second call names them.
 clippy: toolchain
 	cargo clippy --locked --features bench --all-targets -- --deny warnings
-	cargo clippy --locked --features bench --test e2e --test cluster --test loki --bench arrival --bench cluster --bench experiments --bench frames --bench simulator -- --deny warnings
+	cargo clippy --locked --features bench --test e2e --test cluster --test loki --bench arrival --bench cluster --bench experiments --bench frames --bench player --bench simulator -- --deny warnings
 
 # With the profile of the page, to reuse its compiled macros.
 clippy-web: toolchain
@@ -292,10 +292,11 @@ lint-scripts: .tools/actionlint-$(ACTIONLINT) .tools/shellcheck-$(SHELLCHECK) ##
 screenshots: page chromium ## Pictures of every route on every screen, in target/screenshots/
 	cargo test --locked --quiet --test e2e screens -- --include-ignored
 
-pictures: page chromium ## The README's pictures and the image for links to the site: docs/demo.gif, docs/essay.png, docs/*.svg, public/preview.png
+pictures: page chromium ## The README's pictures and the image for links to the site: docs/demo.gif, docs/*.png, docs/*.svg, public/preview.png
 	@scripts/install.sh system convert imagemagick imagemagick
 	rm -rf target/demo
 	cargo test --locked --quiet --test e2e those_who_have_not_opened_it -- --ignored
+	cp target/pictures/player.png docs/
 	printf '```ringside\nmode: single-binary\nstorage: object-store\ndo: kill loki-2\nwait: 2s\nview: pods\n```\n' >target/demo/pods.md
 	cargo cli figure target/demo/pods.md >docs/pods.svg
 	printf '```ringside\ningesters: 6\ntokens: 128\ndo: kill ingester-2\nwait: 70s\n```\n' >target/demo/tracks.md
@@ -304,7 +305,6 @@ pictures: page chromium ## The README's pictures and the image for links to the 
 	cargo cli figure target/demo/story.md >docs/story.svg
 	cargo cli figure examples/auto-forget.md >docs/experiment.svg
 	cargo cli figure examples/simple-scalable --view story >docs/worst.svg
-	cargo cli figure examples/simple-scalable --view tour >docs/tour.svg
 	printf '```ringside\nring: ../../public/samples/one-unhealthy.json\nview: pods\n```\n' >target/demo/degraded.md
 	cargo cli figure target/demo/degraded.md >docs/degraded.svg
 	printf '```ringside\nmode: simple-scalable\nstorage: object-store\nunready-pods: off\n%s\n%s\ndo: scale to 1\nwait: 2m\n```\n' \
