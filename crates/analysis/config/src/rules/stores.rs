@@ -4,6 +4,7 @@ use ringside_engine::dskit::settings::{RINGS, RingSection};
 
 use super::{JOIN_MEMBERS_KEY, RuleContext, build_finding};
 use crate::Severity::Look;
+use crate::helm::DeploymentMode;
 use crate::{ConfigFinding, ValueOrigin};
 
 const COMMON_STORE_KEY: &str = "common.ring.kvstore.store";
@@ -49,9 +50,14 @@ fn check_inmemory_ring(context: &RuleContext<'_>) -> Option<ConfigFinding> {
     let has_join_list = has_join_members && (context.is_explicit(JOIN_MEMBERS_KEY) || context.is_helm());
     let switch_to_memberlist = || context.fix_value(key_to_edit(context), "memberlist");
     let target = context.text("target").filter(|target| !target.split(',').any(|name| name.trim() == "all"));
+    let has_separate_readers = context.topology().is_some_and(|topology| {
+        matches!(topology.mode, DeploymentMode::SimpleScalable | DeploymentMode::Distributed)
+            && topology.ingesters == Some(1)
+    });
     let (rule, fix) = match context.ingester_count() {
         Some(2..) => ("INMEMORY/several", switch_to_memberlist()),
         _ if target.is_some() => ("INMEMORY/target", switch_to_memberlist().filter(|_| has_join_list)),
+        _ if has_separate_readers => ("INMEMORY/readers", switch_to_memberlist()),
         _ if context.file.startup.is_one_cluster => ("INMEMORY/processes", None),
         count if count.is_some() || context.replication_factor()? < 2 => return None,
         _ if has_join_list => ("INMEMORY", switch_to_memberlist()),
