@@ -1,6 +1,8 @@
 //! The relay's HTTP handler: proxies the requests that the rules allow to a Loki process.
 
-use std::sync::Arc;
+use std::collections::BTreeSet;
+use std::io::{self, Write as _};
+use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 use axum::Router;
@@ -24,6 +26,8 @@ pub(crate) struct Relay {
     permits: Arc<Semaphore>,
     /// Limits both the wait for a permit and Loki's response time.
     timeout: Duration,
+    /// The reasons that were printed.
+    refusals: Mutex<BTreeSet<String>>,
 }
 
 /// The parts of a request that reach Loki.
@@ -64,7 +68,7 @@ pub(crate) fn router(
 
 impl Relay {
     pub(crate) fn new(rules: Arc<RelayRules>, max_concurrent: usize, timeout: Duration) -> Self {
-        Self { rules, permits: Arc::new(Semaphore::new(max_concurrent)), timeout }
+        Self { rules, permits: Arc::new(Semaphore::new(max_concurrent)), timeout, refusals: Mutex::default() }
     }
 
     /// Answers a request, with `get` if the rules allow it. `name` is what errors call the process.
@@ -75,6 +79,12 @@ impl Relay {
         get: impl FnOnce(Forwarded) -> F,
     ) -> Response {
         let decision = self.rules.decide(request);
+        if let RelayAction::Reject(StatusCode::FORBIDDEN, reason) = &decision.action
+            && request.headers.contains_key(header::ORIGIN)
+            && decision.allow_origin.is_none()
+        {
+            self.report_refusal(reason);
+        }
         let mut response = match decision.action {
             RelayAction::Reject(status, reason) => error_response(status, &reason),
             RelayAction::Preflight => preflight_response(request),
@@ -96,6 +106,18 @@ impl Relay {
             headers.insert(header::ACCESS_CONTROL_ALLOW_ORIGIN, origin);
         }
         response
+    }
+
+    /// The browser hides the reason from the page, so only the terminal can show it.
+    fn report_refusal(&self, reason: &str) {
+        /// Any website can cause a refusal, and mustn't fill the terminal.
+        const MAX_REFUSALS: usize = 10;
+
+        let mut refusals = self.refusals.lock().unwrap_or_else(PoisonError::into_inner);
+        if refusals.len() < MAX_REFUSALS && refusals.insert(reason.to_owned()) {
+            // A closed terminal is no reason to stop relaying.
+            let _ = writeln!(io::stderr(), "Refused a request, because {reason}.");
+        }
     }
 
     async fn proxy(
