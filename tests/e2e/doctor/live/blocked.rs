@@ -40,7 +40,7 @@ fn after_a_cors_failure_nothing_is_red_and_each_command_appears_once() {
     assert_eq!(
         page.texts(".cluster-answer pre:not([data-snippet] *)"),
         [
-            format!("curl -s -H 'Accept: application/json' 'http://{host}/ring'"),
+            format!("curl -sS -m 10 -H 'Accept: application/json' 'http://{host}/ring'"),
             format!("ringside serve {host}")
         ]
     );

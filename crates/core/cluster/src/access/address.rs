@@ -64,8 +64,17 @@ pub fn complete_address(input: &str) -> Result<String, EndpointError> {
     if host.is_empty() || path.starts_with("//") && host.ends_with(':') {
         return Err(malformed());
     }
-    let path = if matches!(path, "" | "/") { "/ring" } else { path };
+    let path = if is_prefix(path) { format!("{}/ring", path.trim_end_matches('/')) } else { path.to_owned() };
     Ok(format!("{scheme}://{host}{path}{query}"))
+}
+
+/// Whether a path only leads to Loki, such as `/loki`, and names none of its pages. A proxy may call the ring's page
+/// `loki-ring` or `ring.json`.
+fn is_prefix(path: &str) -> bool {
+    const PAGE_WORDS: [&str; 7] = ["ring", "memberlist", "metrics", "ready", "config", "services", "json"];
+
+    let last_segment = path.trim_end_matches('/').rsplit('/').next().unwrap_or_default();
+    !last_segment.split(|c: char| !c.is_ascii_alphanumeric()).any(|word| PAGE_WORDS.contains(&word))
 }
 
 /// Whether `text` is clearly an address, such as `loki-0:3100` or `10.0.0.1:3100/ring`, rather than other
@@ -90,10 +99,11 @@ fn looks_like_host_or_ring(text: &str) -> bool {
     let has_port = host.rsplit_once(':').is_some_and(|(_, port)| {
         !port.is_empty() && port.len() <= 5 && port.bytes().all(|digit| digit.is_ascii_digit())
     });
+    let is_path_char = |c: char| c.is_ascii_alphanumeric() || matches!(c, '/' | '-' | '_');
     let is_ring_path = path.ends_with("/ring") || path.ends_with("/partition-ring");
     let has_query = tail.starts_with('?') && (has_port || tail.contains('='));
     host.chars().all(is_host_char)
-        && (has_port && matches!(path, "" | "/") || is_ring_path || !host.is_empty() && has_query)
+        && (has_port && path.chars().all(is_path_char) || is_ring_path || !host.is_empty() && has_query)
 }
 
 /// Whether a login that was entered for one address may be sent to the other. It belongs to an origin, and
@@ -178,7 +188,7 @@ pub fn split_origin(address: &str) -> (&str, &str) {
 
 /// A curl command that fetches `address` as JSON, for the user to paste into a shell.
 pub fn curl_command(address: &MaskedAddress) -> String {
-    format!("curl -s -H 'Accept: application/json' '{}'", address.replace('\'', r"'\''"))
+    format!("curl -sS -m 10 -H 'Accept: application/json' '{}'", address.replace('\'', r"'\''"))
 }
 
 #[cfg(test)]
@@ -192,6 +202,7 @@ mod tests {
             "http://a/b",
             "10.0.0.1:3100/ring",
             "[::1]:3100/",
+            "gateway:80/loki",
             "/loki/ring",
             "gateway/ring",
             "loki:3100/partition-ring",
@@ -226,6 +237,9 @@ mod tests {
     fn partial_addresses_are_completed() {
         for (input, address) in [
             ("loki:3100", "http://loki:3100/ring"),
+            ("gateway:80/loki", "http://gateway:80/loki/ring"),
+            ("https://gateway/monitoring/", "https://gateway/monitoring/ring"),
+            ("https://gateway/loki-ring", "https://gateway/loki-ring"),
             (" http://loki:3100/ ", "http://loki:3100/ring"),
             ("HTTPS://loki/compactor/ring", "https://loki/compactor/ring"),
             ("/ring", "/ring"),
@@ -346,7 +360,7 @@ mod tests {
     fn the_curl_command_quotes_the_address() {
         assert_eq!(
             curl_command(&MaskedAddress::new("http://l:1/ring?sid=a")),
-            "curl -s -H 'Accept: application/json' 'http://l:1/ring'"
+            "curl -sS -m 10 -H 'Accept: application/json' 'http://l:1/ring'"
         );
         assert!(curl_command(&MaskedAddress::new("http://l/a'b")).ends_with(r" 'http://l/a'\''b'"));
     }
