@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use ringside_cluster::answers::{AnswerKind, Answers as AddressAnswers};
 use ringside_cluster::history::RingFrame;
 use ringside_cluster::watch::SourceKind;
-use ringside_draw::real::live::picture::{AnsweredEntry, AnsweredRing, Answers, Member};
+use ringside_draw::real::live::picture::{AnsweredEntry, AnsweredRing, Answers, Member, RecentAnswer};
 
 use super::copies::{RingCopies, heartbeat_age};
 use super::observation::Observation;
@@ -25,9 +25,8 @@ pub(super) fn of_address(
     is_stale: bool,
 ) -> Option<Answers> {
     let sources = observation.sources.iter().filter(|source| !source.has_other_ring());
-    let all: Vec<_> =
-        sources.filter_map(|it| Some((it.kind, AddressAnswers::at(it, observation.at)?))).collect();
-    let (kind, answers) = all.iter().rev().max_by_key(|(_, answers)| answers.copies.len())?;
+    let all: Vec<_> = sources.filter_map(|it| Some((*it, AddressAnswers::at(it, observation.at)?))).collect();
+    let (source, answers) = all.iter().rev().max_by_key(|(_, answers)| answers.copies.len())?;
 
     let frames: Vec<_> = match &answers.copies[..] {
         [_] => vec![answers.majority_frame()],
@@ -56,9 +55,11 @@ pub(super) fn of_address(
         }
     };
     let recent = answers.recent.iter().map(|answer| match answer.kind {
-        AnswerKind::Copy(index) => Some(index),
+        AnswerKind::Copy(copy) => {
+            Some(RecentAnswer { copy, ring: to_ring(source.history.frame_at(answer.at)?) })
+        }
         AnswerKind::Other | AnswerKind::Failed => None,
     });
-    let recent = if *kind == SourceKind::Given { Vec::new() } else { recent.collect() };
+    let recent = if source.kind == SourceKind::Given { Vec::new() } else { recent.collect() };
     Some(Answers { rings: frames.iter().map(to_ring).collect(), recent, is_stale })
 }

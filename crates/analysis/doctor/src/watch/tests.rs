@@ -154,7 +154,7 @@ fn a_gateway_whose_answers_alternate_shows_two_rings_and_no_pods() {
     let LivePicture::Answers(answers) = view.picture else { panic!("{view:#?}") };
     let rings: Vec<_> = answers.rings.iter().map(|ring| (ring.entries.len(), ring.is_separate)).collect();
     assert_eq!((rings, view.levels.ring), (vec![(2, false), (1, true)], RingLevel::Separate(2)));
-    assert_eq!(answers.recent.iter().filter(|ring| **ring == Some(1)).count(), 4);
+    assert_eq!(answers.recent.iter().flatten().filter(|answer| answer.copy == 1).count(), 4);
 }
 
 #[test]

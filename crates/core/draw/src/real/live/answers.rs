@@ -71,11 +71,14 @@ impl AnsweredEntry {
             font.write(self.state.name(), left, scene);
             return NOTE.write(&heartbeat, left.offset(0.0, 16.0), scene);
         }
-        let taken = font.width(self.state.name()) + NOTE.width(&heartbeat) + 24.0;
-        let name = fit(NAME, &self.member.name, room - taken);
+        let name = fit(NAME, &self.member.name, room - font.width(self.state.name()) - 12.0);
+        let state_left = NAME.width(&name) + 12.0;
         NAME.write(&name, left, scene);
-        font.write(self.state.name(), left.offset(NAME.width(&name) + 12.0, 0.0), scene);
-        Font { anchor: Anchor::End, ..NOTE }.write(&heartbeat, left.offset(room, 0.0), scene);
+        font.write(self.state.name(), left.offset(state_left, 0.0), scene);
+        // The name matters more than the age of the heartbeat.
+        if state_left + font.width(self.state.name()) + 12.0 + NOTE.width(&heartbeat) <= room {
+            Font { anchor: Anchor::End, ..NOTE }.write(&heartbeat, left.offset(room, 0.0), scene);
+        }
     }
 }
 
@@ -178,7 +181,7 @@ impl Canvas<'_> {
             let points =
                 [node.offset(SENDER_RADIUS, 0.0), fork, bend, center.offset(-RING_RADIUS - 4.0, 0.0)];
             paint_wire(&points, !answers.is_stale, self.scene);
-            let count = answers.recent.iter().filter(|ring| **ring == Some(index)).count();
+            let count = answers.recent.iter().flatten().filter(|answer| answer.copy == index).count();
             NAME.centred().write(&plural(count as u64, "answer"), bend.offset(90.0, -13.0), self.scene);
         }
     }
@@ -201,10 +204,10 @@ impl Canvas<'_> {
             NAME.write(&title, Point::new(left + 4.0, self.y + 4.0), self.scene);
             self.y += 12.0;
         }
-        for (index, ring) in answers.recent.iter().enumerate() {
+        for (index, answer) in answers.recent.iter().enumerate() {
             let center = Point::new(left + (index as f64 + 0.5) * pitch, self.y + 22.0);
             let radius = (pitch * 0.38).min(17.0);
-            let ring = ring.and_then(|ring| answers.rings.get(ring));
+            let ring = answer.as_ref().map(|answer| &answer.ring);
             paint_ring(
                 &ring.map(AnsweredRing::arcs).unwrap_or_default(),
                 center,

@@ -124,10 +124,17 @@ pub enum Flushes {
 pub struct Answers {
     /// The majority's first.
     pub rings: Vec<AnsweredRing>,
-    /// For each recent answer, oldest first, the index of its ring, or `None` if it failed or fits none. Empty unless
-    /// an address is watched.
-    pub recent: Vec<Option<usize>>,
+    /// The recent answers, oldest first. `None` for one that failed or fits no ring. Empty unless an address is watched.
+    pub recent: Vec<Option<RecentAnswer>>,
     pub is_stale: bool,
+}
+
+#[derive(Debug, Clone, PartialEq)]
+pub struct RecentAnswer {
+    /// The index in `Answers::rings` of the copy that it came from.
+    pub copy: usize,
+    /// That copy at the time of the answer.
+    pub ring: AnsweredRing,
 }
 
 #[derive(Debug, Clone, PartialEq)]

@@ -130,7 +130,9 @@ fn everything_is_inside_the_picture() {
     for (count, width) in [1, 3, 4, 30, 300].into_iter().flat_map(|count| WIDTHS.map(|width| (count, width)))
     {
         let rings = vec![ring(0..count, false), ring(count..count + 1, true)];
-        let answers = Answers { rings, recent: [Some(0), Some(1), None].repeat(4), is_stale: false };
+        let answer = |copy: usize| Some(RecentAnswer { copy, ring: rings.get(copy)?.clone() });
+        let recent = (0..12).map(|index| answer(index % 3)).collect();
+        let answers = Answers { rings, recent, is_stale: false };
         for picture in [LivePicture::Pods(healthy(count)), LivePicture::Answers(answers)] {
             let mut scene = Scene::default();
             let size = picture.paint(Size { width, height: 660.0 }, &mut scene).size;
