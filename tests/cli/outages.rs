@@ -31,7 +31,7 @@ fn assert_verdicts(cases: &[(&str, &str, &str)]) {
 fn while_requests_fail_the_headline_has_the_present_cause() {
     assert_verdicts(&[
         ("no-backend.tar.gz", "ACT NOW", "loki-backend has 0 replicas"),
-        ("no-read-pods.tar.gz", "CHECK", "None of the listed pods is a querier"),
+        ("no-read-pods.tar.gz", "ACT NOW", "There are no read pods (loki-read)"),
         ("wrong-join-20s.tar.gz", "ACT NOW", "loki-memberlist.loki.svc.cluster.local is what worked"),
         ("wrong-join-125s.tar.gz", "ACT NOW", "loki-memberlist.loki.svc.cluster.local is what worked"),
         (
@@ -102,8 +102,9 @@ fn what_kubernetes_says_about_a_crash_outranks_guesses_from_logs() {
         (
             "kubelet/oom-running.tar.gz",
             "ACT NOW\nloki-write-0, loki-write-1 and loki-write-2 ran out of memory",
-            "First: Give",
+            "Then: Give",
         ),
+        ("kubelet/oom-running.tar.gz", "ACT NOW", "First: If you can, pause your clients first"),
         ("kubelet/oom-fix-waits.tar.gz", "ACT NOW", "First: Delete loki-write-0 and loki-write-1"),
         ("kubelet/oom-over.tar.gz", "HEALTHY", "All 3 ingesters"),
         ("kubelet/one-crash.tar.gz", "CHECK", "First: See why loki-write-1 stopped"),
@@ -117,6 +118,58 @@ fn requests_to_a_pod_that_is_down_and_still_in_its_service_count_as_failed() {
         ("kubelet/dead-pod.tar.gz", "DEGRADED", "loki-write-1 is down, and still gets requests"),
         ("kubelet/stuck-upgrade.tar.gz", "ACT NOW", "those requests fail"),
     ]);
+}
+
+#[test]
+fn a_fault_on_the_way_to_the_ingesters_leads_with_the_step_that_repairs_it() {
+    assert_verdicts(&[
+        (
+            "kubelet/gateway-down-old-errors.tar.gz",
+            "ACT NOW\nThe gateway is down",
+            "delete pod loki-gateway-",
+        ),
+        ("kubelet/no-read-pods.tar.gz", "ACT NOW\nThere are no read pods (loki-read)", "get deployments"),
+        ("kubelet/hung-pod.tar.gz", "ACT NOW\nloki-write-1", "delete pod loki-write-1 --grace-period=10"),
+    ]);
+    let text = output(&["check", "kubelet/gateway-down-old-errors.tar.gz"], "");
+    assert!(text.contains("\nEarlier: The distributor couldn’t") && !text.contains("9095"), "{text}");
+}
+
+#[test]
+fn the_aging_rings_of_a_pod_that_is_stopping_raise_no_alarm() {
+    let text = output(&["check", "kubelet/stopping-backend.tar.gz"], "");
+
+    assert!(text.starts_with("WAIT\nA rollout is under way") && !text.contains("compactor."), "{text}");
+}
+
+#[test]
+fn lines_may_be_lost_after_several_ingesters_have_crashed_but_not_after_one() {
+    for (name, is_warned) in [("oom-running", true), ("oom-over", true), ("one-crash", false)] {
+        let text = output(&["check", "--json", &format!("kubelet/{name}.tar.gz")], "");
+        assert_eq!(text.contains("lines that Loki had accepted may be lost"), is_warned, "{name}: {text}");
+    }
+}
+
+#[test]
+fn pods_that_were_scaled_away_minutes_apart_did_not_leave_together() {
+    let check = |second_left_at: &str| {
+        let pod = |name| json!({"apiVersion": "v1", "kind": "Pod", "metadata": {"name": name}, "status": {"phase": "Running"}});
+        let event = |name, at| {
+            let message = format!("delete Pod {name} in StatefulSet loki-write successful");
+            json!({"kind": "Event", "reason": "SuccessfulDelete", "message": message, "lastTimestamp": at})
+        };
+        let set = json!({"kind": "StatefulSet", "metadata": {"name": "loki-write"}, "spec": {"replicas": 3}});
+        let mut items = Vec::from(["loki-write-0", "loki-write-1", "loki-write-2"].map(pod));
+        items.extend([
+            set,
+            event("loki-write-4", "2027-01-05T13:00:00Z"),
+            event("loki-write-3", second_left_at),
+        ]);
+        output(&["check", "--json", "-"], &json!({"apiVersion": "v1", "items": items}).to_string())
+    };
+
+    assert!(check("2027-01-05T13:00:30Z").contains("just scaled away"));
+    assert!(!check("2027-01-05T13:06:10Z").contains("just scaled away"));
 }
 
 #[test]

@@ -195,9 +195,10 @@ fn a_recording_keeps_every_frame() {
         let sources = recording::parse(&text, Duration::from_secs(30)).unwrap();
         let addresses: Vec<_> = sources.iter().map(|source| source.address.to_string()).collect();
         let parts = sources.iter().zip(&addresses);
-        let written = recording::to_json_with_partitions(parts.map(|(source, address)| {
+        let parts = parts.map(|(source, address)| {
             ((&*source.name, &**address, &source.history), source.partitions.as_deref())
-        }));
+        });
+        let written = recording::to_json_in_full(parts, sources[0].settings);
         let [stored, written] = [&text, &written].map(|text| with_totals_of_metrics(parse(text)));
         assert_keeps(&stored, &written, &name);
     }

@@ -29,7 +29,12 @@ pub(crate) fn may_run(name: &str, targets: &[&str]) -> bool {
 
 /// Whether the pod runs Loki, rather than a supporting service from the chart.
 pub(crate) fn runs_loki(name: &str) -> bool {
-    !has_segment(name, &["cache", "canary", "gateway", "memcached", "minio", "promtail", "sidecar"])
+    !is_gateway(name) && !has_segment(name, &["cache", "canary", "memcached", "minio", "promtail", "sidecar"])
+}
+
+/// Whether the pod is the chart's proxy in front of Loki. Two of Loki's own components are also called gateways.
+pub(crate) fn is_gateway(name: &str) -> bool {
+    has_segment(name, &["gateway"]) && !name.contains("index-gateway") && !name.contains("bloom-gateway")
 }
 
 /// Whether a name is that of a Loki pod, rather than just a file name: `loki-write-0`,
@@ -51,9 +56,7 @@ pub(crate) fn is_loki_pod_name(name: &str) -> bool {
 pub(crate) fn impact_of_loss(name: &str) -> Option<(bool, &'static str)> {
     match name {
         _ if runs_loki(name) => None,
-        _ if has_segment(name, &["gateway"]) => {
-            Some((true, "Clients that push and query through it get errors."))
-        }
+        _ if is_gateway(name) => Some((true, "Clients that push and query through it get errors.")),
         _ if has_segment(name, &["minio"]) => Some((
             true,
             "If Loki stores its logs there, new chunks stay in memory, and queries for older logs fail.",

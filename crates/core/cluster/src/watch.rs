@@ -16,7 +16,7 @@ use super::endpoints::partition_ring::Partition;
 use super::endpoints::ready::Readiness;
 use super::history::{RingFrame, SourceHistory};
 use super::pod_list::{ListedPod, describe_status};
-use super::recording::RecordedSource;
+use super::recording::{RecordedSettings, RecordedSource};
 use super::ring_kind;
 
 /// Where a source's responses come from.
@@ -55,6 +55,7 @@ pub struct Source {
     /// The pod's status from Kubernetes or Docker. For a running pod it is only kept if there is neither a
     /// response nor an error.
     pub pod: Option<ListedPod>,
+    pub recorded_settings: RecordedSettings,
 }
 
 impl Source {
@@ -72,6 +73,7 @@ impl Source {
             readiness: None,
             refusal: None,
             pod: None,
+            recorded_settings: RecordedSettings::default(),
         }
     }
 
@@ -151,8 +153,13 @@ impl Source {
 }
 
 impl From<RecordedSource> for Source {
-    fn from(RecordedSource { name, address, history, partitions }: RecordedSource) -> Self {
-        Self { history, partitions, ..Self::new(&name, &address, SourceKind::Recorded) }
+    fn from(RecordedSource { name, address, history, partitions, settings }: RecordedSource) -> Self {
+        Self {
+            history,
+            partitions,
+            recorded_settings: settings,
+            ..Self::new(&name, &address, SourceKind::Recorded)
+        }
     }
 }
 

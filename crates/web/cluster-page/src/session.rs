@@ -113,6 +113,8 @@ pub(super) struct InputFile {
     pub(super) name: String,
     pub(super) kind: InputKind,
     pub(super) blob: Blob,
+    /// Stands in for the time of log lines that have none.
+    pub(super) added_at: WallTime,
     pub(super) is_example: bool,
     pub(super) content: FileContent,
 }
@@ -433,6 +435,21 @@ impl ClusterSession {
 
     pub(super) fn is_empty(self) -> bool {
         self.example_flags().is_empty()
+    }
+
+    /// Whether a reload would discard something that the page's link doesn't bring back.
+    pub(super) fn has_unsaved_input(self) -> bool {
+        /// A shorter history is soon collected again.
+        const VALUABLE_HISTORY: Duration = Duration::from_secs(300);
+
+        let has_pastes = self.files.read().iter().any(|file| !file.is_example)
+            || self
+                .tracked_sources
+                .read()
+                .iter()
+                .any(|it| !it.is_example && it.source.kind == SourceKind::Given);
+        let history = self.recorded_range().and_then(|(first, last)| last.since(first));
+        has_pastes || self.has_user_input() && self.is_live() && history >= Some(VALUABLE_HISTORY)
     }
 
     /// Whether any input isn't an example.

@@ -5,11 +5,14 @@ use std::sync::Arc;
 use leptos::prelude::*;
 use ringside_browser::browser;
 use ringside_doctor::case::report::{InputsReport, render_markdown};
+use ringside_doctor::logs::LogReport;
 
 use crate::loss_panel::ShownCluster;
 use crate::loss_panel::share::{DocsForm, ShareForm};
 use crate::session::ClusterSession;
 use crate::verdict::diagnosis::DiagnosisMemo;
+use crate::verdict::steps::guess_names;
+use crate::widgets::command::with_own_names;
 use crate::widgets::menu::Menu;
 
 fn report_text(session: ClusterSession, diagnosis: DiagnosisMemo) -> String {
@@ -17,18 +20,37 @@ fn report_text(session: ClusterSession, diagnosis: DiagnosisMemo) -> String {
     let log =
         if result.skips_logs { None } else { session.log_report.get_untracked().map(Arc::unwrap_or_clone) };
     let configs = Arc::unwrap_or_clone(session.configs.get_untracked());
-    render_markdown(
-        &result.diagnosis,
-        &InputsReport { log, configs, together: result.contradictions.clone() },
-    )
+    let mut diagnosis = result.diagnosis.clone();
+    let guesses = guess_names(&result.steps);
+    diagnosis.first.command = diagnosis.first.command.map(|command| with_own_names(&command, &guesses));
+    let report = InputsReport {
+        log: log.map(|log| with_names_in_commands(log, &guesses)),
+        configs,
+        together: result.contradictions.clone(),
+    };
+    render_markdown(&diagnosis, &report)
 }
 
-fn save_recording(session: ClusterSession) {
+fn with_names_in_commands(mut log: LogReport, guesses: &[(&'static str, String)]) -> LogReport {
+    for text in log.incidents.iter_mut().flat_map(|incident| [&mut incident.check, &mut incident.fix]) {
+        // Every second part is between backticks.
+        let parts = text.split('`').enumerate();
+        let parts = parts.map(
+            |(index, part)| if index % 2 == 1 { with_own_names(part, guesses) } else { part.to_owned() },
+        );
+        *text = parts.collect::<Vec<_>>().join("`");
+    }
+    log
+}
+
+fn save_recording(session: ClusterSession, diagnosis: DiagnosisMemo) {
+    let settings =
+        diagnosis.get_untracked().map(|result| result.assumptions.to_recorded()).unwrap_or_default();
     let now = browser::wall_clock().to_rfc3339();
     let timestamp: String = now.chars().filter(|c| c.is_ascii_digit() || *c == 'T').take(15).collect();
     browser::download(
         &format!("ringside-recording-{timestamp}.json"),
-        &session.to_recording(),
+        &session.to_recording(settings),
         "application/json",
     );
 }
@@ -58,7 +80,7 @@ pub(super) fn ShareMenu() -> impl IntoView {
             </div>
             <Show when=move || has_ring.get()>
                 <div class="menu-part">
-                    <button type="button" id="save-recording" on:click=move |_| save_recording(session)>"Save the recording"</button>
+                    <button type="button" id="save-recording" on:click=move |_| save_recording(session, diagnosis)>"Save the recording"</button>
                     <p class="note">"Drop it on this page to replay it"</p>
                 </div>
             </Show>

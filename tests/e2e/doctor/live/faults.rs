@@ -54,6 +54,25 @@ fn last_response_of_a_stopped_pod_is_ignored() {
 }
 
 #[test]
+fn watching_alone_confirms_the_repair_of_a_pasted_error() {
+    let site = Site::start();
+    let page = ClusterPage::open_empty(&site);
+    page.paste("too many unhealthy instances in the ring");
+    let start = now_unix_secs();
+    let broken = [HEALTHY_RING[0], ("loki-1", "UNHEALTHY", 200), ("loki-2", "UNHEALTHY", 200)];
+    let pod = MockPod::start(&ring_json_at(start, &broken), &site.address);
+    pod.start_clock();
+    page.watch_pod("loki-0", &pod.address, false);
+    page.wait_for_text("#ring-summary", "UNHEALTHY");
+    page.wait_for_verdict("act");
+
+    pod.set_ring(&ring_json_at(start, &HEALTHY_RING));
+    page.wait_for_text("#verdict-headline", "The ring is repaired: all 3 ingesters are ACTIVE.");
+    page.wait_for_verdict("healthy");
+    page.assert_only_network_errors();
+}
+
+#[test]
 fn demo_cluster_loses_an_ingester_while_it_is_watched() {
     let site = Site::start();
     let page = ClusterPage::open_empty(&site);

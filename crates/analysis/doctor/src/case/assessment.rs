@@ -149,9 +149,11 @@ impl ClusterInputs<'_> {
         now: WallTime,
     ) -> Assessment {
         self.identify_processes();
+        self.drop_outdated_rings();
         let assumptions = choices.apply(self.assumptions());
         let drawn_assumptions = self.with_factor_to_draw(assumptions.clone());
-        let (mut requests, rejections, deliveries) = self.read_requests(&drawn_assumptions);
+        let Requests { mut statuses, may_be_lost, rejections, deliveries } =
+            self.read_requests(&drawn_assumptions);
         let process_states = self.process_states(&assumptions);
         let full_disks = self.full_disks();
         let skips_logs = self.skips_logs();
@@ -160,9 +162,12 @@ impl ClusterInputs<'_> {
         let (result, mut steps) = self.check(&assumptions);
         let mut diagnosis = result.situation.clone();
         wait_for_unasked_pods(&mut diagnosis, coverage);
-        let latest_verdict = urgency(&diagnosis);
+        let mut latest_verdict = urgency(&diagnosis);
         let mut held_steps = None;
         if let Some(steady) = steady {
+            let pushes = census.counted_traffic().map(|traffic| traffic.totals()[0]);
+            steady.push_flow.add_to(&mut diagnosis, pushes, now);
+            latest_verdict = urgency(&diagnosis);
             if census.watched.has_separate_copies() {
                 steady.confirm_disagreement();
             }
@@ -178,9 +183,11 @@ impl ClusterInputs<'_> {
         let top = diagnosis.findings.first();
         let mut summary = top.map_or(diagnosis.headline.as_str(), Finding::brief).to_owned();
         let mut consequence = diagnosis.headline_parts().1.to_owned();
-        let is_after_repair = census.logs_before_new_ring.is_some();
+        let is_repaired = top.is_some_and(|top| top.kind() == FindingKind::Repaired);
+        let is_after_repair =
+            is_repaired || !census.is_polled && census.earlier_ring.is_some_and(|it| it.has_fault);
         if is_after_repair {
-            word_repair(&diagnosis, &mut consequence, &mut requests);
+            word_repair(&diagnosis, &mut consequence, &mut statuses);
         }
         let (verdict, title) = match healthy_lead(&diagnosis) {
             Some(_) if census.watched.do_heartbeats_advance => (Verdict::Healthy, RING_HEALTHY),
@@ -198,11 +205,14 @@ impl ClusterInputs<'_> {
         let is_rolling_out = diagnosis.findings.iter().any(|finding| finding.kind() == FindingKind::Rollout);
         // A pod that has left cleanly is out of its Service too, unless our own requests show otherwise.
         if !is_rolling_out || census.watched.do_polls_fail {
-            requests
-                .iter_mut()
-                .zip(census.may_miss_requests())
-                .filter(|(_, it)| *it)
-                .for_each(|(status, _)| status.doubt());
+            statuses.iter_mut().zip(may_be_lost).filter(|(_, it)| *it).for_each(|(status, _)| status.doubt());
+        }
+        // The rings can look better for a moment, and a prediction mustn't contradict the verdict above it.
+        let is_hopeful = |it: &RequestStatus| {
+            it.measured == Measured::NotMeasured && it.predicted != Some(Availability::Fails)
+        };
+        if diagnosis.ring_verdict() == Some(Verdict::Act) && statuses.iter().all(is_hopeful) {
+            statuses.iter_mut().for_each(RequestStatus::doubt);
         }
         Assessment {
             verdict,
@@ -218,7 +228,7 @@ impl ClusterInputs<'_> {
             process_states,
             full_disks,
             skips_logs,
-            requests,
+            requests: statuses,
             rejections,
             traffic: census.traffic,
             deliveries,
@@ -238,19 +248,17 @@ impl ClusterInputs<'_> {
         assumptions
     }
 
-    fn read_requests(
-        &self,
-        assumptions: &RingAssumptions,
-    ) -> ([RequestStatus; 2], Option<Rejections>, Vec<Delivery>) {
+    fn read_requests(&self, assumptions: &RingAssumptions) -> Requests {
         let configs: Vec<_> = self.configs.iter().map(|config| &config.examined).collect();
         let evidence = ClusterEvidence::new(&self.witnesses, assumptions, self.log_report)
             .with_background(self.census.clone(), &configs);
         let deliveries = evidence.deliveries();
-        let predicted = if self.census.watched.has_separate_copies() {
-            Some([Availability::Fails; 2])
-        } else {
-            evidence.predict_requests(&deliveries)
-        };
+        let predicted =
+            if self.census.watched.has_separate_copies() || !self.census.unready_gateways().is_empty() {
+                Some([Availability::Fails; 2])
+            } else {
+                evidence.predict_requests(&deliveries)
+            };
 
         let traffic = self.census.counted_traffic();
         let rejections = evidence.rejections();
@@ -262,8 +270,22 @@ impl ClusterInputs<'_> {
         let [push_counts, query_counts] = self.census.request_counts();
         let pushes = status(push_counts, rejections.as_ref(), predicted.map(|[pushes, _]| pushes));
         let queries = status(query_counts, None, predicted.map(|[_, queries]| queries));
-        ([pushes, queries], rejections, deliveries)
+        Requests {
+            statuses: [pushes, queries],
+            may_be_lost: evidence.may_miss_requests(),
+            rejections,
+            deliveries,
+        }
     }
+}
+
+/// What is known about pushes and queries, in that order.
+struct Requests {
+    statuses: [RequestStatus; 2],
+    /// Whether some may go to a pod that can't answer, or count them.
+    may_be_lost: [bool; 2],
+    rejections: Option<Rejections>,
+    deliveries: Vec<Delivery>,
 }
 
 /// Says if a repair hasn't worked. The user has seen requests fail, so a ring alone doesn't say that they work.

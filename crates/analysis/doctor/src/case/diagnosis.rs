@@ -16,12 +16,13 @@ use super::live::healthy_lead;
 use super::steps::{self, StepInputs};
 use super::{ClusterInputs, config_causes, cross_check, unknown_lines};
 use crate::input::file::is_named_like_dump;
-use crate::logs::{LogReport, proves_cause, strip_random_suffix};
+use crate::logs::{LogReport, share_in, strip_random_suffix};
 use crate::rings::conclusion::{Conclusion, conclude};
 use crate::rings::facts::names::PodNames;
 use crate::rings::facts::overview::ClusterEvidence;
 use crate::rings::facts::recent_logs::wrong_join_address;
-use crate::rings::{ClusterDiagnosis, Finding, ProcessEvidence, RingAssumptions, repair};
+use crate::rings::repair::WholeRing;
+use crate::rings::{ClusterDiagnosis, Finding, ProcessEvidence, RingAssumptions};
 use crate::runbook::Steps;
 
 /// The diagnosis of a cluster, and the contradictions between its inputs.
@@ -40,13 +41,15 @@ pub(super) fn check_all(
     log: Option<&LogReport>,
 ) -> (CheckResult, Steps) {
     let ClusterInputs { witnesses: processes, configs, census, unread, .. } = inputs;
-    let unrefuted = log.and_then(|log| repair::without_refuted_errors(log, processes, assumptions, census));
-    let log = unrefuted.as_ref().or(log);
+    let whole_ring = WholeRing::of(processes, assumptions, census);
+    let current_log = log.and_then(|log| whole_ring.as_ref()?.without_ended_failures(log));
     let config_reports: Vec<_> = configs.iter().map(|config| &config.examined).collect();
     // Its configurations are those that the processes run, so the rings cannot contradict them.
     let is_live = census.is_snapshot() || census.counted_traffic().is_some();
+    let evidence = ClusterEvidence::new(processes, assumptions, current_log.as_ref().or(log));
+    // The failures that are over no longer count against the ingesters, but are still told.
     let evidence =
-        ClusterEvidence::new(processes, assumptions, log).with_background(census.clone(), &config_reports);
+        ClusterEvidence { log, whole_ring, ..evidence }.with_background(census.clone(), &config_reports);
     let mut log_facts = log.map(LogFacts::from_report);
     let comparable_configs = cross_check::comparable_configs(configs);
     let watched_configs: Vec<_> = configs
@@ -76,15 +79,22 @@ pub(super) fn check_all(
         .filter(|_| processes.is_empty())
         .and_then(|log| config_causes::rejection_cause(log, &named_configs));
     let are_running = !processes.is_empty() && configs.iter().all(|config| is_named_like_dump(&config.name));
+    // A ring, or a pod that is down, says more about an error than the files do.
+    let has_better_witness =
+        !evidence.views.is_empty() || processes.iter().any(ProcessEvidence::is_reported_down);
     let symptom = log
         .and_then(|log| log.incidents.first())
-        .filter(|it| processes.is_empty() && it.verdict() == Verdict::Act);
-    // A proven cause comes before its symptom. Running processes with different labels can't share a ring.
+        .filter(|it| !has_better_witness && it.verdict().needs_attention());
+    let share = |finding: &ConfigFinding| share_in(finding.rule, symptom?);
+    // A cause comes before its symptom. Running processes with different labels can't share a ring.
     let put_cause_first = |finding: &ConfigFinding, diagnostic: &mut Diagnostic<'_>| {
-        if are_running && finding.rule == "FILES-LABEL"
-            || symptom.is_some_and(|it| proves_cause(finding.rule, it))
-        {
+        if are_running && finding.rule == "FILES-LABEL" || share(finding).is_some() {
             diagnostic.stage = Stage::RootCause;
+        }
+        if let Some(symptom) = symptom
+            && share(finding).is_some()
+        {
+            diagnostic.verdict = diagnostic.verdict.min(symptom.verdict());
         }
     };
 
@@ -159,7 +169,10 @@ pub(super) fn check_all(
     sort::by_key(&mut contradictions, |finding| Verdict::from(finding.severity));
 
     let (incident, faults) = (incident.as_ref(), &inputs.faults[..]);
-    let steps = steps::choose(&mut diagnosis, StepInputs { evidence: &evidence, incident, faults, configs });
+    let mut causes = config_reports.iter().flat_map(|report| &report.findings);
+    let share = causes.find(|it| diagnosis.headline.contains(&it.what)).and_then(share);
+    let inputs = StepInputs { evidence: &evidence, incident, faults, configs, share };
+    let steps = steps::choose(&mut diagnosis, inputs);
     (CheckResult { situation: diagnosis, together: contradictions }, steps)
 }
 

@@ -8,6 +8,8 @@ pub mod cross_check;
 pub(crate) mod diagnosis;
 pub mod followed;
 pub mod live;
+mod outdated;
+mod push_flow;
 pub mod report;
 pub mod steady;
 mod steps;
@@ -215,6 +217,7 @@ impl<'a> ClusterInputs<'a> {
     pub fn assumptions(&self) -> RingAssumptions {
         let configs = self.configs.iter().map(|config| &config.examined);
         let mut assumptions = RingAssumptions::from_evidence(configs, &self.witnesses);
+        assumptions.add_recorded(&self.census.recorded_settings, !self.configs.is_empty());
         if let Some(period) = self.census.heartbeat_period {
             assumptions.heartbeat_period = period;
         }
@@ -238,6 +241,7 @@ impl<'a> ClusterInputs<'a> {
             pages.note_local_time(now);
         }
         self.identify_processes();
+        self.drop_outdated_rings();
         self.finish_configs();
         let log = self.finish_logs().or_else(|| self.log_report.cloned());
         let log = if self.skips_logs() { None } else { log };
@@ -254,6 +258,7 @@ impl<'a> ClusterInputs<'a> {
     /// it doesn't compare the processes' clocks with the reader's.
     pub fn check(mut self, assumptions: &RingAssumptions) -> (CheckResult, Steps) {
         self.identify_processes();
+        self.drop_outdated_rings();
         self.finish_configs();
         let new_log_report = self.finish_logs();
         let log = if self.skips_logs() { None } else { new_log_report.as_ref().or(self.log_report) };

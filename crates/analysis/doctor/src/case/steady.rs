@@ -11,6 +11,7 @@ use ringside_engine::base::time::WallTime;
 use ringside_finding::{Diagnostic, DiagnosticStep, Finding, FindingKind};
 
 use super::live::healthy_lead;
+use super::push_flow::PushFlow;
 use crate::rings::facts::watched::Watched;
 use crate::rings::{ClusterDiagnosis, NextStep, Verdict};
 use crate::runbook::Steps;
@@ -50,6 +51,7 @@ pub struct SteadyVerdict {
     shown: Option<ClusterDiagnosis>,
     /// The latest steps for each verdict, with the first step that they go with.
     steps: BTreeMap<Verdict, (NextStep, Steps)>,
+    pub(super) push_flow: PushFlow,
 }
 
 impl SteadyVerdict {

@@ -23,7 +23,7 @@ pub use analysis::ObservedLine;
 pub(super) use analysis::process::strip_random_suffix;
 pub use analysis::rating::LineVerdicts;
 pub(super) use cause::CauseKind;
-pub(super) use cause::symptoms::proves_cause;
+pub(super) use cause::symptoms::{Share, share_in};
 pub use decoder::LogAnalyzer;
 pub use model::{
     ConfigClue, EvidenceLine, Incident, LogEvent, LogEventKind, LogReport, LogTotals, LoggedFailure,

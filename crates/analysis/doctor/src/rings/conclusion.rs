@@ -8,7 +8,7 @@ use super::membership::transient;
 use super::membership::upgrade::UpgradeState;
 use super::pods::crashes;
 use super::requests::arrival::{self, DeadEnd};
-use super::requests::undelivered;
+use super::requests::{quorum, undelivered};
 use super::{ClusterDiagnosis, are_all_benign, checks, from_logs, installation, repair};
 use crate::logs::Incident;
 use crate::rings::ProcessEvidence;
@@ -35,6 +35,7 @@ pub(crate) fn conclude<'a>(
     let dead_end = DeadEnd::find(&evidence.census);
     let is_calm = upgrade.is_none()
         && dead_end.is_none()
+        && evidence.census.unready_gateways().is_empty()
         && are_all_benign(found.iter().map(|it| (it.kind, it.verdict)))
         && !evidence.log_failures.do_requests_fail();
     let incident =
@@ -45,7 +46,9 @@ pub(crate) fn conclude<'a>(
     }
     crashes::add_to(evidence, &mut found);
     undelivered::add_services_to(evidence, &mut found);
+    quorum::add_to(evidence, &mut found);
     repair::add_to(evidence, &mut found);
+    arrival::add_gateway_to(evidence, &mut found);
     found.extend(from_files);
     if found.is_empty() {
         found.extend(transient::waiting_without_rings(evidence));

@@ -117,6 +117,8 @@ pub(super) fn add_log_findings<'a>(
                 let names: BTreeSet<_> = incident.peers.iter().map(|peer| &peer.name).collect();
                 let is_long = CauseKind::of(&incident) == Some(CauseKind::Lost) && incident.peers.len() > 1;
                 let restarted = is_long.then(|| format_names(names));
+                let times = incident.first.zip(incident.last);
+                let length = times.map_or(0, |(first, last)| unix_secs(last) - unix_secs(first));
                 let headline = LogHeadline::of(&report.with_incidents(vec![incident]), Tense::Past);
                 if let Some(names) = restarted {
                     text.state(format!("Earlier: {names} stopped or stalled."));
@@ -124,6 +126,10 @@ pub(super) fn add_log_findings<'a>(
                 } else {
                     text.state(headline.summary);
                     (text.brief, text.quote) = (headline.brief, headline.quote);
+                }
+                if length >= RECOVERY_SECS {
+                    let length = format_age(Duration::from_secs(length.unsigned_abs()));
+                    text.explain(format!("It was logged over a span of {length}."));
                 }
                 if index + 1 == count && report.unknown.iter().any(|line| line.level == "error") {
                     text.explain("The logs also have errors that Ringside doesn’t know.");
@@ -351,6 +357,9 @@ fn is_ring_whole(evidence: &ClusterEvidence<'_>, findings: &[Diagnostic<'_>]) ->
 
 /// Whether the present state of the cluster shows that an incident is over.
 fn is_over(incident: &Incident, evidence: &ClusterEvidence<'_>, findings: &[Diagnostic<'_>]) -> bool {
+    if evidence.has_ended(incident) {
+        return true;
+    }
     let (failures, census) = (&evidence.log_failures, &evidence.census);
     let now = if census.is_snapshot() { failures.now } else { failures.newest_response_at };
     let age_secs = now.zip(incident.last).map_or(0, |(now, last)| now - unix_secs(last));
@@ -369,7 +378,7 @@ fn is_over(incident: &Incident, evidence: &ClusterEvidence<'_>, findings: &[Diag
         || has_role(Some(incident), EntryRole::UntilJoined)
         || is_request_failure(incident) && !incident.peers.is_empty() && incident.peers.iter().all(is_back);
     let are_all_ready =
-        census.is_snapshot() && census.listed().all(|pod| pod.is_down.is_none() && !pod.is_unready);
+        census.is_snapshot() && census.listed().all(|pod| pod.is_ready() || role::is_gateway(&pod.name));
     let is_whole = is_ring_whole(evidence, findings);
     let is_urgent = incident.verdict() == Verdict::Act;
     let is_whole_again = is_whole && is_settled_by_rings && (!is_urgent || census.do_requests_work());
@@ -384,7 +393,10 @@ fn is_over(incident: &Incident, evidence: &ClusterEvidence<'_>, findings: &[Diag
         // A live check has the logs up to now, so what still went wrong would be in them.
         None if are_all_ready && age_secs > MAX_REQUEST_FAILURE_AGE_SECS => {
             let is_wait_over = is_whole && incident.verdict() == Verdict::Wait && age_secs > RECOVERY_SECS;
+            let are_peers_back =
+                age_secs > RECOVERY_SECS && !incident.peers.is_empty() && incident.peers.iter().all(is_back);
             is_settled_by_rings
+                || are_peers_back
                 || is_wait_over
                 || is_request_failure(incident)
                 || !is_urgent && census.do_requests_work()

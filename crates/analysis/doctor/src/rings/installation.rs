@@ -6,6 +6,7 @@ use ringside_engine::dskit::ring::InstanceState;
 use ringside_finding::{Diagnostic, DiagnosticStep, FindingKind as Kind, Verdict};
 
 use crate::logs::{CauseKind, Incident};
+use crate::rings::facts::background::PodCensus;
 use crate::rings::facts::overview::ClusterEvidence;
 use crate::rings::facts::recent_logs::unix_secs;
 use crate::rings::wording::{fetch_all_rings_step, format_names, not_responding_text};
@@ -64,6 +65,11 @@ fn missing_component<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic
     if census.selection.is_partial && empty_set.is_none() {
         return None;
     }
+    if component == Component::Querier
+        && let Some(deployment) = missing_read_deployment(census)
+    {
+        return Some(no_read_pods(deployment));
+    }
     // Without a StatefulSet that was scaled to 0, the component may run among pods that weren't listed.
     let verdict = if empty_set.is_some() { Verdict::Act } else { Verdict::CantTell };
     let step = DiagnosticStep::in_words(format!("Find out who scaled the {name} down, or where it runs"));
@@ -74,6 +80,26 @@ fn missing_component<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic
         });
         text.explain("This goes by the names of the pods. The ring of the ingesters doesn’t show it.");
     }))
+}
+
+/// The chart names the workloads of simple scalable mode alike, so `loki-write` goes with `loki-read`.
+fn missing_read_deployment(census: &PodCensus) -> Option<String> {
+    let release = census.replicas.keys().find_map(|set| set.strip_suffix("write"))?;
+    let name = format!("{release}read");
+    (!census.replicas.contains_key(&name)).then_some(name)
+}
+
+fn no_read_pods<'a>(deployment: String) -> Diagnostic<'a> {
+    let step =
+        DiagnosticStep::new(format!("See how many replicas {deployment} has"), Action::ListDeployments);
+    Diagnostic::new(Kind::MissingComponent, Verdict::Act, step).describe(move |text| {
+        text.state(format!("There are no read pods ({deployment}), so queries fail."));
+        text.explain("This goes by the names of the pods. The ring of the ingesters doesn’t show it.");
+        text.fix = format!(
+            "If it has 0, scale it up, or set read.replicas in your Helm values. Otherwise, the events of {deployment} \
+             say why its pods aren’t created."
+        );
+    })
 }
 
 fn missing_service<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'a>> {
@@ -114,7 +140,7 @@ fn hung_component<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'a
         let effect = if do_requests_hang { ", and requests hang" } else { "" };
         text.state(format!("{} {}{effect}.", format_names(&names), not_responding_text(names.len())));
         text.explain("A pod that is shown as running may be hung, or its node may be down.");
-        text.fix = "If a pod stays so, delete it, so that it is replaced.".into();
+        text.fix = evidence.advice_to_replace(names[0]);
     }))
 }
 

@@ -35,6 +35,7 @@ use facts::overview::ClusterEvidence;
 pub use facts::overview::process_states;
 use ringside_cluster::command::Environment;
 pub use ringside_cluster::endpoints::ready::Readiness;
+use ringside_cluster::endpoints::ring::RingPage;
 use ringside_cluster::pasted::ProcessPages;
 use ringside_engine::base::time::WallTime;
 use ringside_engine::dskit::ring::RingConfig;
@@ -59,6 +60,13 @@ pub struct ProcessEvidence {
     pub readiness: Option<Readiness>,
     /// Findings that can only be made from the history of the process's responses.
     pub over_time: Vec<Finding>,
+}
+
+impl ProcessEvidence {
+    /// Its copy of the ingesters' ring.
+    pub fn ring(&self) -> Option<&RingPage> {
+        self.pages()?.ring.as_ref()
+    }
 }
 
 /// Settings that the diagnosis needs but that no `/ring` response contains.

@@ -76,7 +76,7 @@ impl ClusterEvidence<'_> {
             .then(|| others.iter().map(|instance| &*instance.id).collect())
     }
 
-    fn ingester_pods(&self) -> impl Iterator<Item = &ListedPod> {
+    pub(crate) fn ingester_pods(&self) -> impl Iterator<Item = &ListedPod> {
         self.pods().filter(|pod| role::runs_loki(&pod.name) && role::may_be_ingester(&pod.name))
     }
 
@@ -108,6 +108,15 @@ impl ClusterEvidence<'_> {
                 .ruled_out
                 .extend((!known.affected.iter().any(|pod| pod.ran_out_of_memory)).then_some(Case::Memory));
         }
+    }
+
+    /// What is known while no ingester is lost.
+    pub(crate) fn evidence_of_rings(&self) -> Evidence {
+        let (pod, address) = pod_and_address(self.views.first().map(|view| view.process));
+        let (pod, pod_address) = (pod.map(str::to_owned), address.map(str::to_owned));
+        let mut known = Evidence { pod, pod_address, ..self.environment.clone().into() };
+        self.add_to_runbook(&mut known);
+        known
     }
 
     /// What is known about these ingesters, and about a pod that still answers.
@@ -150,6 +159,9 @@ impl ClusterEvidence<'_> {
             known.proven.insert(Case::Memory);
         } else if are_all(&[Loss::Restarted]) {
             known.prove_restart();
+        }
+        if known.affected.iter().filter(|pod| pod.ran_out_of_memory).count() > 1 {
+            known.proven.insert(Case::SeveralOutOfMemory);
         }
         if known.affected.iter().all(is_explained) {
             known.given.insert(Output::Pods);

@@ -13,10 +13,13 @@ use serde::{Deserialize, Serialize};
 pub enum Case {
     Down,
     Memory,
+    SeveralOutOfMemory,
     /// A pod that crashes is older than the template of its StatefulSet.
     Outdated,
     /// The pod is back, or Kubernetes has replaced it, so only the reason is left to find.
     Restarted,
+    /// No ring has an ingester that is down.
+    AllActive,
     Gone,
     Split,
     Single,

@@ -88,7 +88,7 @@ impl<'e> Writer<'e> {
         passage.platform.is_none_or(|only| only == platform)
             && passage.case.is_none_or(|case| !ruled_out.contains(&case))
             && (!passage.needs_proof || is_proven(passage.case))
-            && !is_proven(passage.unless)
+            && passage.unless.iter().all(|case| !proven.contains(case))
             && passage.advice.is_none_or(|advice| !followed.contains(&advice))
     }
 

@@ -49,8 +49,8 @@ pub(super) struct Passage {
     pub(super) case: Option<Case>,
     /// Whether it is left out unless the evidence proves its case.
     pub(super) needs_proof: bool,
-    /// It is left out if the evidence proves this case.
-    pub(super) unless: Option<Case>,
+    /// It is left out if the evidence proves one of these cases.
+    pub(super) unless: Vec<Case>,
     pub(super) advice: Option<Advice>,
     pub(super) avoid: Option<&'static str>,
     pub(super) done_by: Option<Output>,
@@ -113,6 +113,11 @@ impl Runbook {
     /// Whether its error says that ingesters are missing, so that a ring in which all are ACTIVE refutes it.
     pub(crate) fn is_about_missing_ingesters(&self) -> bool {
         self.passages.iter().any(|passage| passage.takes_new_ring) && self.may_follow_from_loss()
+    }
+
+    /// Whether its error says that a ring has too few healthy ingesters.
+    pub(crate) fn is_about_quorum(&self) -> bool {
+        self.name == Self::for_dead_ingesters().name || self.line.contains("live replicas required")
     }
 
     /// Whether ingesters that are down would explain its error.
@@ -181,7 +186,7 @@ impl Passage {
             Some(("title", title)) => self.title = title,
             Some(("case", name)) => self.case = Some(parse_name(name)?),
             Some(("only-if", name)) => (self.case, self.needs_proof) = (Some(parse_name(name)?), true),
-            Some(("unless", name)) => self.unless = Some(parse_name(name)?),
+            Some(("unless", name)) => self.unless.push(parse_name(name)?),
             Some(("advises", setting)) => {
                 let (key, value) =
                     setting.split_once(' ').map_or((setting, None), |(key, it)| (key, Some(it)));

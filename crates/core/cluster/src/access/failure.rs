@@ -240,8 +240,8 @@ impl FetchFailure {
             }
             Self::Server(_) => "The process could not read its ring, or something in front of it failed. Its log says why.".to_owned(),
             Self::Page(PageError::Html) => {
-                "This is the human-readable page or a login form. Loki returns JSON when the request accepts it, \
-                 so something in between removes the Accept header or answers itself."
+                "Something in front of Loki answers itself, or removes the Accept header. If it is a login form, \
+                 enter your login under “Options”, or turn on “Send my cookies” there, and add the address again."
                     .to_owned()
             }
             Self::Page(PageError::Truncated { .. }) | Self::BrokeOff => {
@@ -267,6 +267,11 @@ impl FetchFailure {
     /// Whether workarounds for missing CORS headers help.
     pub const fn needs_cors_help(&self) -> bool {
         matches!(self, Self::CorsMissing | Self::PreflightRefused | Self::MixedContent | Self::LocalNetwork)
+    }
+
+    /// Whether something in front of Loki has answered, so that another way to the pods isn't the first thing to try.
+    pub const fn may_need_login(&self) -> bool {
+        matches!(self, Self::Login(_) | Self::Page(PageError::Html))
     }
 
     /// Whether showing the list of ring paths helps.

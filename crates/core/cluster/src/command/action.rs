@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::platform::{is_valid_address, is_valid_namespace, is_valid_pod_name, safe_name_or};
 
-/// What a command finds out. Only `Forget`, `Restart` and `OrphanPods` change anything.
+/// What a command finds out. Only `Forget`, `Restart`, `Replace` and `OrphanPods` change anything.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Action {
@@ -18,6 +18,7 @@ pub enum Action {
     FindLokis,
     ListConfigVersions,
     ListStatefulSets,
+    ListDeployments,
     ListServices,
     ListEndpoints,
     ListAllEndpoints,
@@ -85,6 +86,8 @@ pub enum Action {
     /// Removes the command's instance from the ingester ring, through the command's pod or address.
     Forget,
     Restart,
+    /// Restarts a pod that hangs, without waiting for long.
+    Replace,
     /// Deletes StatefulSets, and leaves their pods running.
     OrphanPods,
 }

@@ -186,6 +186,7 @@ impl Renderer<'_> {
             Action::ListConfigVersions => format!(
                 "{scoped} get pods -o custom-columns=NAME:.metadata.name,STARTED:.status.startTime,CONFIG:.metadata.annotations"
             ),
+            Action::ListDeployments => format!("{scoped} get deployments"),
             Action::ListStatefulSets => format!("{scoped} get statefulsets -o wide"),
             Action::ListServices => format!("{scoped} get svc"),
             Action::ListEndpoints => format!("{scoped} get endpoints"),
@@ -201,6 +202,7 @@ impl Renderer<'_> {
             Action::Usage => format!("{scoped} {top} pod {pod}"),
             Action::MemoryLimit => format!("{scoped} describe pod {pod} | grep -A 2 Limits"),
             Action::Restart => format!("{scoped} delete pod {pod}"),
+            Action::Replace => format!("{scoped} delete pod {pod} --grace-period=10"),
             Action::OrphanPods => {
                 let workloads = &self.command.workloads;
                 let names = if workloads.is_empty() { "NAME".to_owned() } else { workloads.join(" ") };
@@ -224,7 +226,7 @@ impl Renderer<'_> {
             Action::ListEvents => format!("{cli} events --since 1h --until 0s"),
             Action::ListUsage => format!("{cli} stats --no-stream"),
             Action::Describe => format!("{cli} inspect --format '{{{{json .State}}}}' {container}"),
-            Action::Restart => format!("{cli} restart {container}"),
+            Action::Restart | Action::Replace => format!("{cli} restart {container}"),
             Action::Usage => format!("{cli} stats --no-stream {container}"),
             Action::MemoryLimit => format!("{cli} inspect --format '{{{{.HostConfig.Memory}}}}' {container}"),
             Action::ListVolumes => format!("{cli} inspect --format '{{{{json .Mounts}}}}' {container}"),
@@ -239,7 +241,7 @@ impl Renderer<'_> {
                 format!("systemctl status {unit}")
             }
             Action::MemoryLimit => format!("systemctl show -p MemoryMax {unit}"),
-            Action::Restart => format!("systemctl restart {unit}"),
+            Action::Restart | Action::Replace => format!("systemctl restart {unit}"),
             Action::ListVolumes => "df -h".to_owned(),
             _ => return None,
         })

@@ -30,8 +30,8 @@ pub struct PodList {
     pub stateful_sets: Vec<(String, u32)>,
     /// The pods that the kubelet was told to stop.
     pub stopping: Vec<String>,
-    /// The pods that a StatefulSet has deleted.
-    pub deleted: Vec<String>,
+    /// The pods that a StatefulSet has deleted, and when.
+    pub deleted: Vec<(String, Option<WallTime>)>,
     /// When a container of each pod last exited.
     pub last_exits: Vec<(String, WallTime)>,
 }

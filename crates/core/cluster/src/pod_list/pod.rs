@@ -38,6 +38,10 @@ impl ListedPod {
         self.place.tool.unwrap_or_default()
     }
 
+    pub const fn is_ready(&self) -> bool {
+        self.is_down.is_none() && !self.is_unready
+    }
+
     /// Whether the pod is running again after it was down.
     pub fn has_restarted(&self) -> bool {
         self.ended.is_some() || self.restarted.is_some()

@@ -39,6 +39,8 @@ struct KubePod {
     /// Of a StatefulSet.
     spec: StatefulSetSpec,
     /// Of an event.
+    last_timestamp: Option<String>,
+    /// Of an event.
     involved_object: KubeMetadata,
     /// Of an event.
     message: String,
@@ -158,7 +160,8 @@ fn read_surroundings(items: &[KubePod]) -> PodList {
     let stops = items.iter().filter(|event| event.message.starts_with("Stopping container "));
     let deleted_pod = |event: &KubePod| {
         let (name, _) = event.message.split_once("delete Pod ")?.1.split_once(" in StatefulSet ")?;
-        is_valid_pod_name(name).then(|| name.to_owned())
+        let at = event.last_timestamp.as_ref().and_then(|time| WallTime::parse_rfc3339(time).ok());
+        is_valid_pod_name(name).then(|| (name.to_owned(), at))
     };
     let last_exit = |pod: &KubePod| {
         let states = pod.status.container_statuses.iter().filter_map(|it| it.last_state.terminated.as_ref());

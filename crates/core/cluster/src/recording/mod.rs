@@ -1,6 +1,6 @@
 //! The file format for saving the recorded history of a cluster, to view later or elsewhere.
 //!
-//! `{"ringside_recording": 1, "sources": [{"name", "address", "rosters": [[…]], "frames": […], "misses": […],
+//! `{"ringside_recording": 1, "settings": {…}, "sources": [{"name", "address", "rosters": [[…]], "frames": […], "misses": […],
 //! "partitions": […], "readings": {…}}]}`. A frame refers to its roster by index, and has one letter for each entry's state
 //! and one age in seconds for each entry's heartbeat. `misses` are the failed requests. The partitions are
 //! the last ones reported, in the format of `/partition-ring`. `readings` has some metrics, and the
@@ -8,6 +8,7 @@
 
 mod readings;
 
+use std::num::NonZeroU16;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -34,6 +35,37 @@ pub struct RecordedSource {
     pub history: SourceHistory,
     /// The partitions that the source last reported, if Loki runs with Kafka.
     pub partitions: Option<Vec<Partition>>,
+    /// The settings of the whole recording.
+    pub settings: RecordedSettings,
+}
+
+/// The settings that a verdict depends on, and that no ring shows. Each is left out unless it was known.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RecordedSettings {
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub replication_factor: Option<NonZeroU16>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub zone_awareness: Option<bool>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub heartbeat_timeout_seconds: Option<u32>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub heartbeat_period_seconds: Option<u32>,
+}
+
+impl RecordedSettings {
+    fn is_empty(&self) -> bool {
+        *self == Self::default()
+    }
+
+    /// Takes what these lack from `other`.
+    pub fn or(self, other: Self) -> Self {
+        Self {
+            replication_factor: self.replication_factor.or(other.replication_factor),
+            zone_awareness: self.zone_awareness.or(other.zone_awareness),
+            heartbeat_timeout_seconds: self.heartbeat_timeout_seconds.or(other.heartbeat_timeout_seconds),
+            heartbeat_period_seconds: self.heartbeat_period_seconds.or(other.heartbeat_period_seconds),
+        }
+    }
 }
 
 /// Why a text can't be parsed as a recording.
@@ -68,6 +100,8 @@ pub enum RecordingError {
 struct RecordingFile {
     /// The version of the format.
     ringside_recording: u64,
+    #[serde(default, skip_serializing_if = "RecordedSettings::is_empty")]
+    settings: RecordedSettings,
     sources: Vec<SourceJson>,
 }
 
@@ -146,24 +180,27 @@ const STATE_LETTERS: [(char, DisplayedState); 6] = [
 /// Serializes a recording from each source's name, address and history.
 pub fn to_json(sources: &[(&str, &str, &SourceHistory)]) -> String {
     let sources = sources.iter().map(|(name, address, history)| ((*name, *address, *history), None));
-    to_json_with_partitions(sources)
+    to_json_in_full(sources, RecordedSettings::default())
 }
 
-/// Serializes a recording that also has the partitions of each source.
-pub fn to_json_with_partitions<'s>(
+/// Serializes a recording that also has the partitions of each source, and the settings.
+pub fn to_json_in_full<'s>(
     sources: impl IntoIterator<Item = ((&'s str, &'s str, &'s SourceHistory), Option<&'s [Partition]>)>,
+    settings: RecordedSettings,
 ) -> String {
     let sources = sources.into_iter().map(|((name, address, history), partitions)| SourceJson {
         partitions: partitions.map(<[_]>::to_vec),
         ..to_source_json(name, address, history)
     });
-    let file = RecordingFile { ringside_recording: VERSION, sources: sources.collect() };
+    let file = RecordingFile { ringside_recording: VERSION, settings, sources: sources.collect() };
     serde_json::to_string(&file).unwrap_or_default()
 }
 
 /// Whether a text looks like a recording, valid or not.
 pub fn looks_like_recording(text: &str) -> bool {
-    text.trim_start().starts_with("{\"ringside_recording\"")
+    text.trim_start()
+        .strip_prefix('{')
+        .is_some_and(|rest| rest.trim_start().starts_with("\"ringside_recording\""))
 }
 
 /// Parses a recording. A new heartbeat counts as a change if it is more than `max_heartbeat_gap` after the
@@ -183,7 +220,7 @@ pub fn parse(text: &str, max_heartbeat_gap: Duration) -> Result<Vec<RecordedSour
     file.sources
         .into_iter()
         .enumerate()
-        .map(|(index, source)| parse_source(index, source, max_heartbeat_gap))
+        .map(|(index, source)| parse_source(index, source, file.settings, max_heartbeat_gap))
         .collect()
 }
 
@@ -259,6 +296,7 @@ fn to_source_json(name: &str, address: &str, history: &SourceHistory) -> SourceJ
 fn parse_source(
     source_index: usize,
     source: SourceJson,
+    settings: RecordedSettings,
     max_heartbeat_gap: Duration,
 ) -> Result<RecordedSource, RecordingError> {
     let rosters: Vec<_> = source.rosters.into_iter().map(build_roster).collect();
@@ -305,7 +343,7 @@ fn parse_source(
     let mut history = SourceHistory::from_frames(frames, failures, max_heartbeat_gap);
     let added = source.readings.add_to(&mut history);
     added.map_err(|error| RecordingError::Shape(format!("sources[{source_index}].readings.{error}")))?;
-    Ok(RecordedSource { name, address, history, partitions: source.partitions })
+    Ok(RecordedSource { name, address, history, partitions: source.partitions, settings })
 }
 
 /// Builds a roster. The error is the first duplicate ID.
@@ -393,7 +431,8 @@ mod tests {
     fn partitions_round_trip_and_are_optional() {
         let partitions = partition_ring::parse(r#"{"partitions":[{"id":3,"state":2,"owner_ids":["a-3"]}]}"#);
         let history = sample_history();
-        let text = to_json_with_partitions([(("pod", "", &history), partitions.as_deref())]);
+        let text =
+            to_json_in_full([(("pod", "", &history), partitions.as_deref())], RecordedSettings::default());
         assert_eq!(parse(&text, MAX_HEARTBEAT_GAP).unwrap()[0].partitions, partitions);
         assert_eq!(parse(&to_json(&[("pod", "", &history)]), MAX_HEARTBEAT_GAP).unwrap()[0].partitions, None);
     }

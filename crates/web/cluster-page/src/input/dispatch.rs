@@ -59,6 +59,7 @@ impl ClusterSession {
         // The page asks for a paste in place of an address that the browser blocks.
         untrack(|| self.blocked_sources()).iter().for_each(|source| self.remove(source.id));
         menu::close_source_menu();
+        let added_at = browser::wall_clock();
         let source_count_before = self.tracked_sources.with_untracked(Vec::len);
         self.opening_count.update(|count| *count += 1);
         wasm_bindgen_futures::spawn_local(async move {
@@ -66,7 +67,15 @@ impl ClusterSession {
             self.saved_pages.update(|saved| saved.earlier_count = saved.processes.len());
             let unread = |name, blob, failure| {
                 let content = FileContent::Unreadable(failure);
-                InputFile { id: self.next_id(), name, kind: InputKind::Log, blob, is_example, content }
+                InputFile {
+                    id: self.next_id(),
+                    name,
+                    kind: InputKind::Log,
+                    blob,
+                    added_at,
+                    is_example,
+                    content,
+                }
             };
             'inputs: for (name, blob) in inputs {
                 let files = reader::unpack_archive(&name, &blob).await.unwrap_or_else(|error| {
@@ -81,7 +90,11 @@ impl ClusterSession {
                         break 'inputs;
                     }
                     match detect_kind(&name, &blob).await {
-                        Ok(kind) => new_files.extend(self.open_file(kind, name, blob, is_example).await),
+                        Ok(kind) => {
+                            let file = self.open_file(kind, name, blob, is_example).await;
+                            // Files that are dropped together have no order.
+                            new_files.extend(file.map(|file| InputFile { added_at, ..file }));
+                        }
                         Err(failure) => new_files.push(unread(name, blob, failure)),
                     }
                 }
@@ -123,13 +136,32 @@ impl ClusterSession {
                 continue;
             }
             if blob.size() <= existing_blob.size() {
-                self.input_error.set(Some(format!("Nothing new: {existing_name} already has this.")));
+                if !self.renew_undated_log(id) {
+                    self.input_error.set(Some(format!("Nothing new: {existing_name} already has this.")));
+                }
                 return None;
             }
             self.remove(id);
             return Some(existing_name);
         }
         Some(name)
+    }
+
+    /// An error without a time that is pasted again after a ring has happened again. Returns whether that is the case.
+    fn renew_undated_log(self, id: u32) -> bool {
+        let is_undated = self.log_report.with_untracked(|log| {
+            log.iter().flat_map(|log| &log.incidents).any(|incident| incident.last.is_none())
+        });
+        let rings_at = untrack(|| self.newest_rings(browser::wall_clock())).1;
+        let renewed = self.files.try_maybe_update(|files| {
+            let is_outdated = |file: &&mut InputFile| {
+                file.id == id && file.kind == InputKind::Log && is_undated && Some(file.added_at) <= rings_at
+            };
+            let Some(file) = files.iter_mut().find(is_outdated) else { return (false, false) };
+            file.added_at = browser::wall_clock();
+            (true, true)
+        });
+        renewed == Some(true)
     }
 
     /// Loads a file as the given kind. `None` for a `/ring` response, which becomes a source instead.
@@ -159,7 +191,15 @@ impl ClusterSession {
             },
         };
         let content = content.unwrap_or_else(FileContent::Unreadable);
-        Some(InputFile { id: self.next_id(), name, kind, blob, is_example, content })
+        Some(InputFile {
+            id: self.next_id(),
+            name,
+            kind,
+            blob,
+            added_at: browser::wall_clock(),
+            is_example,
+            content,
+        })
     }
 
     /// Reloads a file as another kind.

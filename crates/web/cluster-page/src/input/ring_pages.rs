@@ -30,9 +30,10 @@ impl ClusterSession {
     /// Adds the pages in a text, or a recording.
     pub(super) fn add_page_text(self, name: &str, text: &str, is_example: bool) -> Result<(), ReadFailure> {
         if recording::looks_like_recording(text) {
-            for source in recording::parse(text, self.max_heartbeat_gap())
-                .map_err(|error| ReadFailure::new(name, error))?
-            {
+            let sources = recording::parse(text, self.max_heartbeat_gap())
+                .map_err(|error| ReadFailure::new(name, error))?;
+            self.close_recording();
+            for source in sources {
                 let id = self.add_source(source.into());
                 self.update_source(id, |tracked| tracked.is_example = is_example);
                 self.select_if_first(id);
@@ -81,6 +82,16 @@ impl ClusterSession {
         }
         self.tracked_sources.notify();
         Ok(())
+    }
+
+    /// A recording has all sources of its session. Two of them would look like one cluster whose pods come and go.
+    fn close_recording(self) {
+        let ids: Vec<_> = self.tracked_sources.with_untracked(|sources| {
+            sources.iter().filter(|it| it.source.kind == SourceKind::Recorded).map(|it| it.id).collect()
+        });
+        if !ids.is_empty() {
+            self.remove_where(|id, _| ids.contains(&id));
+        }
     }
 
     fn index_sources(self) -> SourceIndex {

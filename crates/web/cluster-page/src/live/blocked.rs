@@ -71,7 +71,7 @@ pub(crate) fn BlockedHelp(
     let mut reasons: Vec<_> = sources.iter().map(|source| source.reason(has_headline)).collect();
     reasons.dedup();
 
-    let ask_again = move |_| sources.iter().for_each(|source| session.refresh(source.id));
+    let ask_again = move |_| sources.iter().for_each(|source| session.ask_again(source.id));
 
     Some(view! {
         <div class="part" id="blocked">

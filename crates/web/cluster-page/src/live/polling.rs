@@ -14,6 +14,7 @@ use ringside_cluster::endpoints::ready::Readiness;
 use ringside_cluster::endpoints::{memberlist, metrics, partition_ring, ready, ring};
 use ringside_cluster::follow::FollowedCluster;
 use ringside_cluster::poller::{PollAction, Poller, is_stale};
+use ringside_cluster::recording::RecordedSettings;
 use ringside_cluster::watch::{Source, SourceKind};
 use ringside_cluster::{recording, rhythm};
 use ringside_engine::base::time::{DurationStyle, Instant, format_age};
@@ -33,6 +34,8 @@ const CONFIGS_INTERVAL: Duration = Duration::from_secs(60);
 const CONFIGS_RETRY_INTERVAL: Duration = Duration::from_secs(10);
 /// The verdict on a Loki that has died needs a recent request, and its return should show soon.
 const MAX_BACKOFF_WHILE_DOWN: Duration = Duration::from_secs(10);
+/// A watch that has worked should resume soon after a login is renewed, without flooding the gateway's log.
+const MAX_BACKOFF_WHILE_REFUSED: Duration = Duration::from_secs(20);
 
 impl ClusterSession {
     /// Starts polling one of the user's own processes, which replaces any examples. Without `headers`, it gets
@@ -165,6 +168,17 @@ impl ClusterSession {
         if self.update_source(id, refresh_poller).flatten() == Some(PollAction::Fetch) {
             self.fetch_source(id);
         }
+    }
+
+    /// Like `refresh`, and gives up on a request that hangs. The poller then sends the next one at once.
+    pub(crate) fn ask_again(self, id: u32) {
+        self.update_source(id, |tracked| {
+            if tracked.poller_is(Poller::is_in_flight) {
+                tracked.abort_request();
+            }
+        });
+        self.refresh(id);
+        self.tracked_sources.notify();
     }
 
     fn for_each_poller(self, mut update: impl FnMut(u32, &mut Poller)) {
@@ -314,6 +328,8 @@ impl ClusterSession {
                             poller.poll_by(now + poller.interval().max(MAX_BACKOFF_WHILE_DOWN));
                         }
                         tracked.source.history.record_failure(received_at, &failure.summary());
+                    } else if tracked.responded_at.is_some() {
+                        poller.poll_by(now + poller.interval().max(MAX_BACKOFF_WHILE_REFUSED));
                     }
                 }
             }
@@ -390,12 +406,12 @@ impl ClusterSession {
     }
 
     /// The whole history as the text of a recording file.
-    pub(crate) fn to_recording(self) -> String {
+    pub(crate) fn to_recording(self, settings: RecordedSettings) -> String {
         self.with_sources(|sources| {
-            recording::to_json_with_partitions(sources.iter().map(|source| {
-                let Source { name, address, history, partitions, .. } = source;
+            let parts = sources.iter().map(|Source { name, address, history, partitions, .. }| {
                 ((&**name, &**address, history), partitions.as_deref())
-            }))
+            });
+            recording::to_json_in_full(parts, settings)
         })
     }
 

@@ -4,6 +4,7 @@ use leptos::prelude::*;
 use ringside_cluster::access::address;
 use ringside_cluster::access::failure::{Circumstances, FailedRequest, FetchFailure};
 use ringside_cluster::endpoints::paths::RING_PATHS;
+use ringside_cluster::poller::Poller;
 use ringside_engine::base::text::format_short_list;
 
 use super::blocked::{BlockedHelp, missing_query_note};
@@ -66,6 +67,10 @@ pub(crate) fn SourceFailures() -> impl IntoView {
 fn FailurePanel(failing: FailingSource) -> impl IntoView {
     let session = expect_context::<ClusterSession>();
     let (id, name, request, failure, circumstances) = failing;
+    let is_asking = Memo::new(move |_| {
+        session.tick.track();
+        session.with_source(id, |tracked| tracked.poller_is(Poller::is_in_flight)) == Some(true)
+    });
     let curl = address::curl_command(&request.address);
     view! {
         <section class="problem failure" data-testid="failure" data-failure=failure.key()>
@@ -78,9 +83,10 @@ fn FailurePanel(failing: FailingSource) -> impl IntoView {
             </details>
             {failure.needs_path_help().then(|| view! { <RingPathList /> })}
             <div class="row">
-                <button type="button" class="chip" data-testid="failure-again" on:click=move |_| session.refresh(id)>
+                <button type="button" class="chip" data-testid="failure-again" on:click=move |_| session.ask_again(id)>
                     "Ask again"
                 </button>
+                <span class="soft">{move || is_asking.get().then_some("Asking…")}</span>
             </div>
         </section>
     }

@@ -14,6 +14,7 @@ use ringside_doctor::case::steady::SteadyVerdict;
 use ringside_doctor::case::{ClusterInputs, followed};
 use ringside_doctor::rings::facts::background::PodCensus;
 use ringside_doctor::rings::facts::gather;
+use ringside_doctor::rings::repair::EarlierRing;
 use ringside_doctor::rings::{ProcessEvidence, RingAssumptions, detect_environment};
 use ringside_engine::base::go::duration;
 use ringside_engine::base::time::WallTime;
@@ -105,6 +106,14 @@ impl ClusterSession {
         if let Some(draft) = self.raw_log_report.read().as_ref() {
             census.add_environment(&draft.environment);
         }
+        let at = cursor.or_else(|| untrack(|| self.shown_time())).unwrap_or_else(browser::wall_clock);
+        if log_report.is_some() {
+            let (watched_ring, rings_at) = self.newest_rings(at);
+            census.earlier_ring = watched_ring.or(census.earlier_ring);
+            let files = self.files.read();
+            let later = files.iter().filter(|file| Some(file.added_at) > rings_at);
+            census.logs_after_rings = later.map(|file| file.name.clone()).collect();
+        }
         census.chosen_runtime = self.platform.get();
         let mut environment = detect_environment(&evidence, &census, log_report.as_deref());
         // The commands for an address work without a platform.
@@ -128,7 +137,6 @@ impl ClusterSession {
         inputs.unread = self.unread_files(have_logs_stopped);
         inputs.are_logs_unrelated =
             self.raw_log_report.read().as_ref().is_some_and(|draft| draft.is_unrelated(may_be_unrelated));
-        let at = cursor.or_else(|| untrack(|| self.shown_time())).unwrap_or_else(browser::wall_clock);
         self.tracked_sources.with(|sources| {
             let sources = split_followed(sources).1.into_iter().map(|tracked| &tracked.source);
             inputs.add_histories(&sources.filter(|it| it.kind != SourceKind::Given).collect::<Vec<_>>(), at);
@@ -136,6 +144,16 @@ impl ClusterSession {
         let coverage = if cursor.is_none() { self.coverage() } else { None };
         let assessment = inputs.assess(&self.user_choices(), coverage, steady, browser::wall_clock());
         Some(PageDiagnosis { assessment, environment })
+    }
+
+    /// The last broken ring that a watch has seen until `at`, and when the page got the rings that came after it.
+    pub(crate) fn newest_rings(self, at: WallTime) -> (Option<EarlierRing>, Option<WallTime>) {
+        let watched = self.with_sources(|sources| {
+            let watched: Vec<_> = sources.iter().copied().filter(|it| it.kind != SourceKind::Given).collect();
+            EarlierRing::watched(&watched, at)
+        });
+        let (ring, recovered_at) = watched.unzip();
+        (ring, recovered_at.max(self.saved_pages.read().ring_added_at))
     }
 
     /// Adds the endpoints that have failed, although their process responds.

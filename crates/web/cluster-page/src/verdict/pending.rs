@@ -23,6 +23,8 @@ enum Help {
     Consent,
     /// How to get an input, after the reason why the first one can't be read.
     Inputs(Option<String>),
+    /// What has answered in Loki's place, and what to do about it.
+    Login(String),
     /// Nothing is wrong, except that the browser won't let this page read the addresses.
     Blocked(Vec<BlockedSource>),
 }
@@ -57,12 +59,21 @@ fn headline_and_help(session: ClusterSession) -> (String, Help) {
         let (names, blocked) = (list(&failing), session.blocked_sources());
         if blocked.len() == failing.len() {
             (blocked_headline(&names, &blocked), Help::Blocked(blocked))
+        } else if let Some(help) = login_help(session) {
+            (format!("Can’t read {names}."), Help::Login(help))
         } else {
             (format!("Can’t read {names}."), Help::Inputs(reasons.into_iter().next()))
         }
     } else {
         ("Nothing has been read yet.".to_owned(), Help::Inputs(None))
     }
+}
+
+fn login_help(session: ClusterSession) -> Option<String> {
+    session.tracked_sources.read().iter().find_map(|tracked| {
+        let (request, failure) = tracked.failure.as_ref().filter(|(_, failure)| failure.may_need_login())?;
+        Some(format!("{} {}", failure.summary(), tracked.circumstances().explain(request, failure)))
+    })
 }
 
 /// Only missing CORS headers prove that a server has answered.
@@ -93,6 +104,7 @@ pub(crate) fn NoVerdict() -> impl IntoView {
         }
         .into_any(),
         Help::Blocked(sources) => view! { <BlockedHelp sources has_headline=true /> }.into_any(),
+        Help::Login(help) => view! { <p>{help}</p> }.into_any(),
         Help::Inputs(reason) => view! {
             {reason.map(|reason| view! { <p>{reason}</p> })}
             <div class="do-first" id="verdict-first"><FromKubernetes /></div>

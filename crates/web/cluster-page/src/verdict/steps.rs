@@ -39,7 +39,7 @@ impl StepsMemo {
 /// What each box in a command starts with.
 type Guesses = Vec<(&'static str, String)>;
 
-fn guess_names(steps: &Steps) -> Guesses {
+pub(crate) fn guess_names(steps: &Steps) -> Guesses {
     let guess = |name| match name {
         "NAMESPACE" => "loki",
         "POD" => steps.likely_pod.as_deref().unwrap_or(name),

@@ -5,7 +5,7 @@ use ringside_engine::base::document::{BlockRole, Document, DocumentWriter as _, 
 use ringside_engine::base::table::Table;
 
 use super::{InputsReport, NamedConfigReport};
-use crate::logs::report::ticket::add_log_report;
+use crate::logs::report::ticket::{add_log_report, add_past_log};
 use crate::rings::{ClusterDiagnosis, Verdict};
 
 /// The maximum number of effective config values to list.
@@ -25,8 +25,13 @@ pub fn render_markdown(diagnosis: &ClusterDiagnosis, report: &InputsReport) -> S
     for config in &report.configs {
         add_config(&mut document, config);
     }
-    if let Some(log) = &report.log {
-        add_log_report(&mut document, log);
+    match &report.log {
+        // The log's own verdict and steps would contradict the answer above.
+        Some(log) if log.verdict().needs_attention() && !diagnosis.verdict.needs_attention() => {
+            add_past_log(&mut document, log);
+        }
+        Some(log) => add_log_report(&mut document, log),
+        None => {}
     }
     document.to_markdown()
 }

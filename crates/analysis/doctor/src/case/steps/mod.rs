@@ -3,10 +3,10 @@
 use ringside_config::NamedConfigReport;
 use ringside_engine::base::text::capitalize;
 use ringside_finding::prose::{split_into_passages, words_before_command};
-use ringside_finding::{Finding, FindingKind, Verdict};
+use ringside_finding::{Finding, FindingKind, RESTART_COST, Verdict};
 
 use crate::logs::catalogue::Catalogue;
-use crate::logs::{Incident, LoggedFault};
+use crate::logs::{Incident, LoggedFault, Share};
 use crate::rings::ClusterDiagnosis;
 use crate::rings::facts::overview::ClusterEvidence;
 use crate::runbook::{Case, Evidence, Output, Runbook, StepCard, Steps, Wait, Work};
@@ -19,6 +19,8 @@ pub(super) struct StepInputs<'a> {
     pub(super) incident: Option<&'a Incident>,
     pub(super) faults: &'a [LoggedFault],
     pub(super) configs: &'a [NamedConfigReport],
+    /// Its share in the incident, if the headline is a finding in the files.
+    pub(super) share: Option<Share>,
 }
 
 /// What has happened, whichever input shows it.
@@ -49,6 +51,7 @@ pub(super) fn choose(diagnosis: &mut ClusterDiagnosis, inputs: StepInputs<'_>) -
             }
             steps.avoid = diagnosis.avoid.clone().or_else(|| incident.avoid.clone());
         }
+        (FindingKind::Config, _) => add_cause(&mut steps, own.cards, inputs.share),
         // A pod that hears from no other may itself be at fault, so the finding's own step and warning come first.
         (FindingKind::ClockSkew | FindingKind::Isolated, _) => {
             let done_count = steps.cards.iter().take_while(|card| card.is_done).count();
@@ -68,16 +71,33 @@ pub(super) fn choose(diagnosis: &mut ClusterDiagnosis, inputs: StepInputs<'_>) -
         }
     }
 
-    if logged.is_some_and(|logged| logged.runbook.may_follow_from_loss()) {
+    if inputs.share.is_some() || logged.is_some_and(|logged| logged.runbook.may_follow_from_loss()) {
         for finding in diagnosis.findings.iter_mut().skip(1).filter(|it| it.kind() == FindingKind::Log) {
             (finding.first, finding.fix) = Default::default();
         }
     }
-    if let Some((card, top)) = steps.open_cards().next().zip(diagnosis.findings.first_mut()) {
+    if inputs.share != Some(Share::Whole)
+        && let Some((card, top)) = steps.open_cards().next().zip(diagnosis.findings.first_mut())
+    {
         top.first = card.to_next_step();
         diagnosis.first = top.first.clone();
     }
     steps
+}
+
+/// Puts the fix for a finding in the files before the step that confirms a repair. If that finding is the whole cause,
+/// no other step is needed.
+fn add_cause(steps: &mut Steps, mut fix: Vec<StepCard>, share: Option<Share>) {
+    if share == Some(Share::Whole) {
+        steps.cards.retain(|card| card.takes_new_ring);
+        steps.folds.clear();
+    }
+    for card in &mut fix {
+        "Fix the cause".clone_into(&mut card.title);
+        card.work.insert(0, Work::Warning(format!("This change restarts Loki. {RESTART_COST}")));
+    }
+    let end = steps.cards.iter().position(|card| card.takes_new_ring).unwrap_or(steps.cards.len());
+    steps.cards.splice(end..end, fix);
 }
 
 /// `None` if the headline's fault has no runbook.
@@ -86,7 +106,13 @@ fn find_fault(top: &Finding, logged: Option<&LoggedFault>, inputs: StepInputs<'_
     let has_logged_loss = logged.is_some_and(|logged| logged.runbook.may_follow_from_loss());
     let lost = cluster.lost_ingesters(top, has_logged_loss);
 
-    let mut fault = match (logged.filter(|_| top.kind() == FindingKind::Log), lost) {
+    let is_about_log = top.kind() == FindingKind::Log || inputs.share.is_some();
+    let is_too_small = top.kind() == FindingKind::Requests && cluster.is_too_small_for_its_factor();
+
+    let mut fault = match (logged.filter(|_| is_about_log), lost) {
+        _ if is_too_small => {
+            Fault { runbook: Runbook::for_dead_ingesters(), evidence: cluster.evidence_of_rings() }
+        }
         (_, Some(evidence)) => Fault { runbook: Runbook::for_dead_ingesters(), evidence },
         (Some(logged), None) => {
             let mut evidence = logged.evidence.clone();
@@ -96,6 +122,7 @@ fn find_fault(top: &Finding, logged: Option<&LoggedFault>, inputs: StepInputs<'_
         }
         (None, None) => return None,
     };
+    cluster.rule_out_losses(&mut fault.evidence);
     fault.evidence.given.extend((!inputs.configs.is_empty()).then_some(Output::Config));
     fault.evidence.followed = fault.runbook.advice_followed_by(inputs.configs);
     Some(fault)

@@ -25,6 +25,17 @@ pub(crate) struct Symptom {
     /// IDs of catalogue entries, and names in `causes.json`.
     of: Vec<String>,
     causes: Vec<PossibleCause>,
+    /// With a configuration that breaks one of these rules, a fault that Loki usually bears gives this symptom.
+    #[serde(default)]
+    worsened_by: Vec<String>,
+}
+
+/// How much of an incident a finding in the files explains.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Share {
+    Whole,
+    /// It takes another fault as well, such as a pod that is down.
+    Part,
 }
 
 /// In each list, one fact that holds is enough.
@@ -100,6 +111,14 @@ impl Symptom {
         SYMPTOMS.iter().find(|symptom| symptom.of.iter().any(|it| it == name))
     }
 
+    /// The symptoms of an incident's own message, and of the errors inside it.
+    fn all_of(incident: &Incident) -> impl Iterator<Item = &'static Self> {
+        let ids = std::iter::once(&incident.id).chain(incident.reasons.iter().map(|reason| &reason.id));
+        ids.flat_map(|id| {
+            SYMPTOMS.iter().filter(move |it| it.of.iter().any(|name| name.split('/').next() == Some(id)))
+        })
+    }
+
     /// The causes that are left, the likeliest first.
     fn rank(&self, evidence: &Evidence<'_>) -> Vec<&PossibleCause> {
         let count = |facts: &[Fact]| facts.iter().filter(|fact| evidence.shows(fact)).count();
@@ -145,13 +164,16 @@ impl Symptom {
     }
 }
 
-/// Whether a configuration that breaks this rule proves what causes an incident.
-pub(crate) fn proves_cause(rule: &str, incident: &Incident) -> bool {
-    let is_its_own =
-        |symptom: &&Symptom| symptom.of.iter().any(|name| name.split('/').next() == Some(&incident.id));
-    let causes = SYMPTOMS.iter().filter(is_its_own).flat_map(|symptom| &symptom.causes);
-
-    causes.flat_map(|cause| &cause.proved_by).any(|fact| matches!(fact, Fact::Finding(own) if own == rule))
+/// How much of an incident a configuration that breaks this rule explains, whichever line carried the error.
+pub(crate) fn share_in(rule: &str, incident: &Incident) -> Option<Share> {
+    let is_proof = |fact: &Fact| matches!(fact, Fact::Finding(own) if own == rule);
+    Symptom::all_of(incident).find_map(|symptom| {
+        if symptom.causes.iter().flat_map(|cause| &cause.proved_by).any(is_proof) {
+            Some(Share::Whole)
+        } else {
+            symptom.worsened_by.iter().any(|own| own == rule).then_some(Share::Part)
+        }
+    })
 }
 
 fn list_causes(causes: &[&PossibleCause]) -> String {
@@ -193,7 +215,8 @@ mod tests {
     #[test]
     fn the_built_in_symptoms_name_only_what_exists_and_always_leave_a_cause() {
         let is_entry = |id: &str| Catalogue::embedded().index_of(id).is_some();
-        for Symptom { of, causes } in &*SYMPTOMS {
+        for Symptom { of, causes, worsened_by } in &*SYMPTOMS {
+            assert!(worsened_by.iter().all(|rule| build_finding(rule, None, &[]).rule == rule), "{of:?}");
             assert!(of.iter().all(|it| is_entry(it) || CauseCase::NAMES.contains(&it.as_str())), "{of:?}");
             let page_of = |name: &str| {
                 let case = CauseCase::NAMES.iter().position(|it| *it == name);

@@ -57,7 +57,9 @@ impl LoggedFault {
 
         let facts = symptoms::Evidence { incident, log, configs, runtime: environment.runtime };
         let symptom = draft.symptom.as_deref().and_then(Symptom::find);
-        if let Some(symptom) = symptom {
+        // Without a symptom of its own, a line has that of the error inside it.
+        let mut inner = incident.reasons.iter().filter_map(|reason| Symptom::find(&reason.id));
+        if let Some(symptom) = symptom.or_else(|| inner.next()) {
             symptom.weigh_cases(&facts, &mut evidence);
         }
         let reason = symptom.filter(|it| !it.has_one_cause(&facts));

@@ -34,6 +34,18 @@ pub(crate) fn add_log_report(document: &mut Document, report: &LogReport) {
     document.add_literal(BlockRole::Plain, &describe_totals(report));
 }
 
+/// For errors that other inputs show to be over.
+pub(crate) fn add_past_log(document: &mut Document, report: &LogReport) {
+    document.add_literal(BlockRole::Heading, "Earlier in the logs");
+    for incident in report.incidents.iter().filter(|incident| !incident.routine) {
+        document.add_literal(BlockRole::Plain, &format!("{}: {}", incident.id, incident.happened));
+        add_evidence(document, incident);
+    }
+    add_timeline(document, report);
+    add_unknown_lines(document, report);
+    document.add_literal(BlockRole::Plain, &describe_totals(report));
+}
+
 fn add_incident(document: &mut Document, incident: &Incident) {
     let Incident { id, title, happened, why, .. } = incident;
     document.add_literal(BlockRole::Subheading, &format!("{}: {title} ({id})", incident.verdict.title()));
@@ -53,7 +65,10 @@ fn add_incident(document: &mut Document, incident: &Incident) {
         // These are the catalogue's addresses, which may become links.
         document.add_lead(BlockRole::ListItem, Style::Strong, "Threads:", &incident.links.join(" "));
     }
+    add_evidence(document, incident);
+}
 
+fn add_evidence(document: &mut Document, incident: &Incident) {
     for evidence in &incident.evidence {
         let file = Inline::literal_code(&evidence.file);
         let line = Inline::words(&format!(":{} ", evidence.line));

@@ -11,23 +11,28 @@ use ringside_cluster::endpoints::ready;
 use ringside_cluster::endpoints::response::{self, KUBECTL_ERROR_PREFIX, NO_RESPONSE_PREFIX, SavedResponse};
 use ringside_cluster::platform::{PlatformCli, neutralize_commands};
 use ringside_cluster::pod_list::{ListedPod, PodList};
+use ringside_cluster::recording::RecordedSettings;
 use ringside_cluster::services::PodSelection;
 use ringside_cluster::traffic::{IngesterMetrics, RequestCounts, TrafficSample};
 use ringside_cluster::watch::Source;
 use ringside_cluster::{pasted, rhythm};
 use ringside_config::{ConfigReport, ConfigValue, KafkaUse};
 use ringside_engine::base::redact::redact;
+use ringside_engine::base::sort;
 use ringside_engine::base::time::WallTime;
 use serde::de::IgnoredAny;
 
 use super::watched::Watched;
 use crate::input::excerpt::Excerpt;
 use crate::input::file::is_named_like_log;
+use crate::rings::repair::EarlierRing;
 use crate::role;
 
 /// The command that printed a paste is looked for in this many lines at its top.
 const MAX_PROMPT_LINES: usize = 5;
 pub(crate) const FLAPPING_WINDOW: Duration = Duration::from_secs(600);
+/// Within this time, queriers find the chunks that an ingester flushed as it left.
+const SAFE_SCALE_DOWN_PAUSE: Duration = Duration::from_secs(300);
 /// A process that is back needs up to two heartbeats until all copies of the ring show it.
 pub(super) const RETURN_TIME: Duration = Duration::from_secs(30);
 
@@ -39,6 +44,8 @@ pub(crate) struct Background {
     /// `None` unless a config says so.
     pub(crate) is_gateway_ring_used: Option<bool>,
     pub(crate) needs_scheduler: bool,
+    /// Whether Helm values say so.
+    pub(crate) has_several_ingesters: bool,
 }
 
 impl Background {
@@ -50,6 +57,9 @@ impl Background {
                 .iter()
                 .filter_map(|config| config.queries_through_gateway_ring())
                 .max(),
+            has_several_ingesters: configs
+                .iter()
+                .any(|config| config.topology.as_ref().is_some_and(|it| it.ingesters > Some(1))),
             needs_scheduler: values("query_scheduler.use_scheduler_ring")
                 .any(|value| *value == ConfigValue::Bool(true))
                 || values("frontend.scheduler_address")
@@ -98,11 +108,14 @@ pub struct PodCensus {
     pub(crate) replicas: BTreeMap<String, u32>,
     /// The pods that an event shows as shutting down.
     pub(crate) stopping: BTreeSet<String>,
-    /// The pods that a StatefulSet has lately deleted, in a rollout or in a scale-down.
-    deleted: BTreeSet<String>,
-    pub(super) last_exits: BTreeMap<String, WallTime>,
-    /// If the user has read the ring again to see whether a repair worked: the logs that they had added before.
-    pub logs_before_new_ring: Option<BTreeSet<String>>,
+    /// The pods that a StatefulSet has lately deleted, in a rollout or in a scale-down, and when.
+    deleted: BTreeMap<String, Option<WallTime>>,
+    pub(crate) last_exits: BTreeMap<String, WallTime>,
+    pub earlier_ring: Option<EarlierRing>,
+    /// The logs that were added after the newest ring. That only matters for lines without a time.
+    pub logs_after_rings: BTreeSet<String>,
+    /// What a recording says about the settings.
+    pub(crate) recorded_settings: RecordedSettings,
     pub traffic: Option<TrafficSample>,
     pub(crate) selection: PodSelection,
     /// What the processes' configurations say.
@@ -186,6 +199,7 @@ impl PodCensus {
     pub(crate) fn add_histories(&mut self, sources: &[&Source], at: WallTime) {
         self.add_ring_histories(sources, at);
         for source in sources {
+            self.recorded_settings = self.recorded_settings.or(source.recorded_settings);
             let metrics = source.history.metrics_at(at);
             let name = source.display_name(source.history.frame_at(at));
             if Answers::at(source, at).is_some_and(|answers| answers.may_hide_other_pods()) {
@@ -315,10 +329,22 @@ impl PodCensus {
         !self.contains(name) && role::split_ordinal(name).is_some_and(is_beyond)
     }
 
-    /// The ingesters that a scale-down has lately removed.
+    /// The most ingesters that a scale-down has lately removed together.
     pub(crate) fn scaled_away(&self) -> Vec<&str> {
-        let deleted = self.deleted.iter().map(String::as_str);
-        deleted.filter(|name| self.is_beyond_last_pod(name) && role::may_be_ingester(name)).collect()
+        let is_gone = |name: &str| self.is_beyond_last_pod(name) && role::may_be_ingester(name);
+        let gone = self.deleted.iter().filter(|(name, _)| is_gone(name));
+        largest_group(gone.map(|(name, at)| (name.as_str(), *at)).collect(), SAFE_SCALE_DOWN_PAUSE)
+    }
+
+    /// The gateway's pods, if none of them is Ready.
+    pub(crate) fn unready_gateways(&self) -> Vec<&ListedPod> {
+        let gateways: Vec<_> = self.listed().filter(|pod| role::is_gateway(&pod.name)).collect();
+        if gateways.iter().any(|pod| pod.is_ready()) { Vec::new() } else { gateways }
+    }
+
+    /// Whether Kubernetes has been told to delete the pod, and is waiting for it to stop.
+    pub(crate) fn is_being_deleted(&self, name: &str) -> bool {
+        self.selection.upgrade.as_ref().is_some_and(|upgrade| upgrade.leaving.contains(name))
     }
 
     /// Forgets what a list has said about a pod that has since come back.
@@ -356,4 +382,20 @@ impl PodCensus {
         ordinals_by_set.retain(|_, ordinals| ordinals.last() == Some(&(ordinals.len() - 1)));
         ordinals_by_set.into_iter().map(|(set, ordinals)| (set, ordinals.len())).collect()
     }
+}
+
+/// The names of the most events that happened within `window`. An event without a time may belong to any of them.
+pub(crate) fn largest_group(mut events: Vec<(&str, Option<WallTime>)>, window: Duration) -> Vec<&str> {
+    sort::by_key(&mut events, |(_, at)| *at);
+    let (undated, dated) = events.split_at(events.partition_point(|(_, at)| at.is_none()));
+    let groups = (0..dated.len()).map(|start| {
+        let is_near = |(_, at): &(_, Option<WallTime>)| {
+            at.zip(dated[start].1).and_then(|(at, first)| at.since(first)) < Some(window)
+        };
+        &dated[start..start + dated[start..].partition_point(is_near)]
+    });
+    let largest = groups.max_by_key(|group| group.len()).unwrap_or_default();
+
+    let names: BTreeSet<_> = undated.iter().chain(largest).map(|(name, _)| *name).collect();
+    names.into_iter().collect()
 }

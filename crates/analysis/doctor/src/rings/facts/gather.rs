@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::net::IpAddr;
+use std::num::NonZeroU16;
 use std::time::Duration;
 
 use ringside_cluster::access::address;
@@ -16,7 +17,7 @@ use ringside_cluster::history::RingFrame;
 use ringside_cluster::pasted::ProcessPages;
 use ringside_cluster::platform::neutralize_commands;
 use ringside_cluster::pod_list::ListedPod;
-use ringside_cluster::recording::RecordingError;
+use ringside_cluster::recording::{RecordedSettings, RecordingError};
 use ringside_cluster::traffic::TrafficSample;
 use ringside_cluster::watch::{Source, SourceKind, max_heartbeat_gap_for};
 use ringside_cluster::{pasted, pod_list, recording};
@@ -489,6 +490,43 @@ impl RingAssumptions {
             assumptions.heartbeat_period = *period;
         }
         assumptions
+    }
+
+    /// Fills in what the other inputs leave open.
+    pub(crate) fn add_recorded(&mut self, recorded: &RecordedSettings, has_config: bool) {
+        if !self.is_factor_known
+            && let Some(factor) = recorded.replication_factor
+        {
+            (self.ring.replication_factor, self.is_factor_known) = (factor.get().into(), true);
+        }
+        if !self.is_awareness_known
+            && let Some(is_enabled) = recorded.zone_awareness
+        {
+            (self.ring.zone_awareness_enabled, self.is_awareness_known) = (is_enabled, true);
+        }
+        if !has_config {
+            let or =
+                |seconds: Option<u32>, default| seconds.map_or(default, |it| Duration::from_secs(it.into()));
+            self.ring.heartbeat_timeout = or(recorded.heartbeat_timeout_seconds, self.ring.heartbeat_timeout);
+            self.heartbeat_period = or(recorded.heartbeat_period_seconds, self.heartbeat_period);
+        }
+    }
+
+    /// The settings that are known, for a recording. A guess would look like a fact to whoever opens it.
+    pub fn to_recorded(&self) -> RecordedSettings {
+        let factor = u16::try_from(self.ring.replication_factor).ok().and_then(NonZeroU16::new);
+        let defaults = Self::default();
+        let unless_default =
+            |time: Duration, default| if time == default { None } else { time.as_secs().try_into().ok() };
+        RecordedSettings {
+            replication_factor: if self.is_factor_known { factor } else { None },
+            zone_awareness: self.is_awareness_known.then_some(self.ring.zone_awareness_enabled),
+            heartbeat_timeout_seconds: unless_default(
+                self.ring.heartbeat_timeout,
+                defaults.ring.heartbeat_timeout,
+            ),
+            heartbeat_period_seconds: unless_default(self.heartbeat_period, defaults.heartbeat_period),
+        }
     }
 }
 

@@ -23,6 +23,7 @@ use super::recent_logs::RecentLogFailures;
 use super::view::{self, ProcessView};
 use crate::rings::heartbeats::clock;
 use crate::rings::heartbeats::clock::ClockSkew;
+use crate::rings::repair::WholeRing;
 use crate::rings::wording::{describe_requests, format_names, push_failure_text};
 use crate::rings::{LogReport, ProcessEvidence, Readiness, RingAssumptions, detect_environment, wording};
 use crate::role;
@@ -43,6 +44,7 @@ pub(crate) struct ClusterEvidence<'w> {
     pub(crate) background: Background,
     pub(crate) log: Option<&'w LogReport>,
     pub(crate) environment: Environment,
+    pub(crate) whole_ring: Option<WholeRing>,
 }
 
 impl<'w> ClusterEvidence<'w> {
@@ -74,6 +76,7 @@ impl<'w> ClusterEvidence<'w> {
             background: Background::default(),
             log: log_report,
             environment: Environment::default(),
+            whole_ring: None,
         }
     }
 

@@ -142,8 +142,7 @@ fn hung_processes<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'a
         if hung.iter().any(|instance| evidence.is_hung_entry_point(instance)) {
             text.state(format!("Requests that reach {} hang.", agree(count, "it", "them")));
             if hung.iter().all(|instance| evidence.census.is_running(&instance.id)) {
-                text.fix =
-                    format!("If it stays so, delete the pod {id}, so that it is replaced. {RESTART_COST}");
+                text.fix = evidence.advice_to_replace(id);
             }
             if evidence.census.gets_requests_while_unready(id) == Some(true) {
                 text.explain(format!("Its Service sends requests to {id} even while it isn’t ready."));
@@ -160,6 +159,21 @@ fn hung_processes<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'a
 }
 
 impl ClusterEvidence<'_> {
+    /// A hung pod ignores the signal to stop, and its Service may send it requests for all of its grace period.
+    pub(crate) fn advice_to_replace(&self, pod: &str) -> String {
+        let command = Action::Replace.on(pod).render(&self.environment);
+        let command = command.map(|command| format!(": `{command}`")).unwrap_or_default();
+        if self.census.is_being_deleted(pod) {
+            format!(
+                "Kubernetes is already waiting for {pod} to stop. If it has a volume, cut that short{command}. {RESTART_COST}"
+            )
+        } else {
+            format!(
+                "If it stays so, replace {pod}{command}. {RESTART_COST} Without a volume, give it its full grace period to flush."
+            )
+        }
+    }
+
     /// Whether the instance has just restarted. Its entry keeps the old heartbeat until it joins again.
     pub(crate) fn is_rejoining(&self, instance: &InstanceEvidence) -> bool {
         (instance.late_heartbeat_age().is_some() || instance.is_marked_unhealthy())

@@ -1,6 +1,7 @@
 //! Says why Kubernetes has restarted a pod. Rings and logs only show the effects of that, so this comes before them.
 
 use std::collections::BTreeSet;
+use std::time::Duration;
 
 use ringside_cluster::command::Action;
 use ringside_cluster::pod_list::{ListedPod, describe_status};
@@ -11,6 +12,7 @@ use super::next_step::{command_for, step_for_pod};
 use super::reasons::{
     NEEDS_RING_PAGES_NOTE, NO_POD_RUNS_NOTE, explain_status, is_crashing, ran_out_of_memory,
 };
+use crate::rings::facts::background::largest_group;
 use crate::rings::facts::overview::ClusterEvidence;
 use crate::rings::wording::{agree, format_names};
 use crate::role;
@@ -58,6 +60,7 @@ pub(crate) fn add_to<'a>(evidence: &'a ClusterEvidence<'a>, found: &mut Vec<Diag
     };
     let (current, earlier): (Vec<_>, Vec<_>) = killed.into_iter().partition(is_current);
     found.extend(ran_out_earlier(earlier));
+    found.extend(crashed_together(evidence));
     if !current.is_empty() {
         lead_with_memory(evidence, current, found);
     }
@@ -174,6 +177,33 @@ fn ran_out_earlier(pods: Vec<&ListedPod>) -> Option<Diagnostic<'_>> {
         diagnostic
             .describe(move |text| text.state(format!("Earlier: {} ran out of memory.", format_names(names))))
     })
+}
+
+/// A crashed ingester takes pushes while it replays its write-ahead log, and the replay then skips as many older lines.
+/// Only the copies on the other ingesters make up for that.
+fn crashed_together<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic<'a>> {
+    /// A replay's gaps last until the pod's next flush, so the crashes needn't be at the same moment.
+    const WINDOW: Duration = Duration::from_secs(600);
+
+    let crashes = evidence.ingester_pods().filter_map(|pod| {
+        let exit = evidence.census.last_exits.get(&pod.name).copied();
+        let has_crashed =
+            ran_out_of_memory(pod) || pod.ended.as_deref().is_some_and(|status| status != "Completed");
+        // A pod that has never started has accepted nothing, and an undated restart may be from any day.
+        (has_crashed && (exit.is_some() || !pod.is_ready())).then_some((pod.name.as_str(), exit))
+    });
+    let names = largest_group(crashes.collect(), WINDOW);
+    if names.len() < 2 {
+        return None;
+    }
+    let diagnostic = Diagnostic::new(Kind::HiddenLines, Verdict::Healthy, DiagnosticStep::default());
+    Some(diagnostic.about(&names).describe(move |text| {
+        text.state(format!("{} crashed together, so lines that Loki had accepted may be lost.", format_names(names)));
+        text.explain(
+            "An ingester takes pushes while it replays its write-ahead log, and then skips about as many older \
+             lines. Nothing in Loki shows which are missing.",
+        );
+    }))
 }
 
 fn starting_again(pods: Vec<&ListedPod>) -> Option<Diagnostic<'_>> {

@@ -1,14 +1,14 @@
 //! Requests that never reach Loki. Its counters can't show them, so an outage there looks like a quiet cluster.
 
 use ringside_cluster::command::Action;
-use ringside_cluster::pod_list::ListedPod;
 use ringside_cluster::services::HttpService;
 use ringside_cluster::traffic::RequestCounts;
 use ringside_engine::base::text::capitalize;
-use ringside_finding::{Diagnostic, DiagnosticStep, Finding, FindingKind as Kind, Verdict};
+use ringside_finding::{Diagnostic, DiagnosticStep, Finding, FindingKind as Kind, Stage, Verdict};
 
 use crate::rings::facts::background::PodCensus;
 use crate::rings::facts::overview::ClusterEvidence;
+use crate::rings::pods::next_step::command_for;
 use crate::rings::wording::{agree, format_names};
 use crate::role;
 
@@ -37,7 +37,7 @@ impl<'a> DeadEnd<'a> {
             role::runs_loki(name)
                 && (pushes && role::takes_pushes(name) || queries && role::takes_queries(name))
         };
-        let is_avoidable = census.listed().any(|pod| is_ready(pod) && could_answer(&pod.name));
+        let is_avoidable = census.listed().any(|pod| pod.is_ready() && could_answer(&pod.name));
         (!pods.is_empty()).then_some(Self { requests, pods, is_avoidable })
     }
 
@@ -71,10 +71,6 @@ impl<'a> DeadEnd<'a> {
     }
 }
 
-const fn is_ready(pod: &ListedPod) -> bool {
-    pod.is_down.is_none() && !pod.is_unready
-}
-
 fn may_answer(census: &PodCensus, service: &HttpService, kind: usize) -> bool {
     let mut pods = census.listed().filter(|pod| service.pods.contains(&pod.name));
     // The counters are newer than the list, so a pod may have become ready since.
@@ -82,8 +78,53 @@ fn may_answer(census: &PodCensus, service: &HttpService, kind: usize) -> bool {
         let counts = census.traffic.as_ref().and_then(|traffic| traffic.processes.get(name));
         counts.is_some_and(|counts| counts[kind].succeeded > 0)
     };
-    pods.any(|pod| is_ready(pod) || service.publishes_unready && pod.is_down.is_none())
+    pods.any(|pod| pod.is_ready() || service.publishes_unready && pod.is_down.is_none())
         || service.pods.iter().any(|name| !census.contains(name) || has_answered(name))
+}
+
+/// Reports a gateway whose pods run, but aren't Ready. One that isn't running has the finding about pods that are down.
+pub(crate) fn add_gateway_to<'a>(evidence: &'a ClusterEvidence<'a>, found: &mut Vec<Diagnostic<'a>>) {
+    let census = &evidence.census;
+    let gateways = census.unready_gateways();
+    let Some(pod) = gateways.iter().find(|pod| pod.is_down.is_none()).copied() else { return };
+    let names: Vec<_> = gateways.iter().map(|pod| pod.name.as_str()).collect();
+    let is_starting = found.iter().any(|it| {
+        it.kind == Kind::JustStarted || it.kind == Kind::Rollout && it.subjects.contains(&pod.name)
+    });
+    let verdict = if is_starting {
+        Verdict::Wait
+    } else if census.request_counts()[0].works() {
+        // It may have become Ready since the list, or clients may have another way.
+        Verdict::CantTell
+    } else {
+        Verdict::Act
+    };
+
+    found.retain(|other| {
+        let is_about_list = matches!(other.kind, Kind::PodsDown | Kind::PodsRunning);
+        !is_about_list || other.subjects.iter().any(|name| !names.contains(&name.as_str()))
+    });
+    let command = |action| command_for(pod, &pod.name, action);
+    let step = DiagnosticStep::new(format!("See why {} isn’t ready", pod.name), command(Action::Describe));
+    let replace = command(Action::Replace).render(&evidence.environment);
+    let mut diagnostic = Diagnostic::new(Kind::MissingComponent, verdict, step).about(&names);
+    if !is_starting {
+        diagnostic.stage = Stage::RootCause;
+    }
+    found.push(diagnostic.describe(move |text| {
+        text.state(format!(
+            "The gateway is down: {} {} ready.",
+            format_names(&names),
+            agree(names.len(), "isn’t", "aren’t")
+        ));
+        text.state("All pushes and queries through it fail.");
+        text.explain("These requests never reach Loki, so its ring and its counters don’t show them.");
+        if names.len() == 1 {
+            text.explain("A second gateway (gateway.replicas: 2 in Helm values) would take over.");
+        }
+        let command = replace.map(|command| format!(": `{command}`")).unwrap_or_default();
+        text.fix = format!("The gateway holds no logs. If it hangs, replace it{command}.");
+    }));
 }
 
 /// Makes the headline say that requests don't arrive, or that this is unknown. `found` must be ranked.

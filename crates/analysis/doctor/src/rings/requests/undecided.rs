@@ -224,7 +224,12 @@ pub(super) fn unverified_ingesters<'a>(
             text.brief = "The ring is healthy.".to_owned();
             text.state(text.brief.clone());
             text.state(evidence.describe_all_active());
-            return text.state("Every heartbeat advances, but that doesn’t show whether requests work.");
+            return text.state(match evidence.census.request_counts().map(|counts| counts.works()) {
+                [true, true] => "Every heartbeat advances.",
+                [true, false] => "Every heartbeat advances, but that doesn’t show whether queries work.",
+                [false, true] => "Every heartbeat advances, but that doesn’t show whether pushes work.",
+                [false, false] => "Every heartbeat advances, but that doesn’t show whether requests work.",
+            });
         }
         if looks_healthy(evidence) {
             text.brief = format!("Looks healthy from {}.", describe_views(evidence));

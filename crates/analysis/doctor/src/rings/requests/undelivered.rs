@@ -7,7 +7,6 @@ use ringside_engine::loki::service::Availability;
 use ringside_finding::{Diagnostic, DiagnosticStep, Finding, FindingKind as Kind, Verdict};
 
 use crate::rings::ProcessEvidence;
-use crate::rings::facts::background::PodCensus;
 use crate::rings::facts::instances::InstanceEvidence;
 use crate::rings::facts::names::PodNames;
 use crate::rings::facts::overview::ClusterEvidence;
@@ -67,22 +66,25 @@ fn is_bearable_loss(diagnostic: &Diagnostic<'_>) -> bool {
     diagnostic.kind.is_about_losses() && diagnostic.verdict != Verdict::Act
 }
 
-impl PodCensus {
-    /// Whether some pushes, and some queries, may go to a process that is down.
+impl ClusterEvidence<'_> {
+    /// Whether some pushes, and some queries, may go to a process that is down or hung.
     pub(crate) fn may_miss_requests(&self) -> [bool; 2] {
-        let mut kinds = [self.watched.do_polls_fail; 2];
+        let census = &self.census;
+        let mut kinds = [census.watched.do_polls_fail || !census.unready_gateways().is_empty(); 2];
 
-        let silent = self.silent.iter().map(|(name, silent)| (&**name, silent.takes_requests));
-        let looping = self.watched.looping.iter().map(|id| (&**id, None));
-        for (name, known) in silent.chain(looping).chain(self.down_in_service().map(|name| (name, None))) {
+        let silent = census.silent.iter().map(|(name, silent)| (&**name, silent.takes_requests));
+        let looping = census.watched.looping.iter().map(|id| &**id);
+        let hung =
+            self.processes.iter().filter(|process| process.is_unresponsive()).map(|process| &*process.name);
+        let hung = hung.filter(|name| census.is_running(name) && !self.is_out_of_service(name));
+        let unknown = looping.chain(census.down_in_service()).chain(hung).map(|name| (name, None));
+        for (name, known) in silent.chain(unknown) {
             let [pushes, queries] = known.unwrap_or([role::takes_pushes(name), role::takes_queries(name)]);
             kinds = [kinds[0] || pushes, kinds[1] || queries];
         }
         kinds
     }
-}
 
-impl ClusterEvidence<'_> {
     /// What the other ingesters can still bear. It doesn't say that requests work.
     fn state_spare(&self, text: &mut Finding, lost: &[&InstanceEvidence]) {
         let worst = self.worst_if_down(|instance| lost.iter().any(|it| it.id == instance.id));

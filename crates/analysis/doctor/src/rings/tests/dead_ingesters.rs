@@ -13,6 +13,7 @@ use crate::case::assessment::{Assessment, UserChoices};
 use crate::input::file;
 use crate::rings::Verdict;
 use crate::rings::facts::background::PodCensus;
+use crate::rings::repair::EarlierRing;
 use crate::runbook::Runbook;
 
 /// The recordings in which ingesters were killed, and didn't come back.
@@ -26,9 +27,9 @@ const ARCHIVES: [&str; 5] = [
 const WARNING: &str = "Don’t restart any other ingesters yet";
 const ERROR: &str = "too many unhealthy instances in the ring";
 
-type Input = (String, Vec<u8>);
+pub(super) type Input = (String, Vec<u8>);
 
-fn read_archive(name: &str) -> Vec<Input> {
+pub(super) fn read_archive(name: &str) -> Vec<Input> {
     let archive = fs::File::open(fixtures_path().join(format!("chart-outages/{name}.tar.gz"))).unwrap();
     let files = file::open("archive.tar.gz", archive).unwrap().into_iter();
     files.map(|mut file| (file.name.clone(), file.read_text().unwrap().into_bytes())).collect()
@@ -43,7 +44,7 @@ fn read_folder(name: &str) -> Vec<Input> {
         .collect()
 }
 
-fn collect<'i>(files: impl IntoIterator<Item = &'i Input>) -> ClusterInputs<'static> {
+pub(super) fn collect<'i>(files: impl IntoIterator<Item = &'i Input>) -> ClusterInputs<'static> {
     let mut inputs = ClusterInputs::default();
     for (name, content) in files {
         // An archive also has pages that say nothing alone.
@@ -52,7 +53,7 @@ fn collect<'i>(files: impl IntoIterator<Item = &'i Input>) -> ClusterInputs<'sta
     inputs
 }
 
-fn assess(inputs: ClusterInputs<'_>) -> Assessment {
+pub(super) fn assess(inputs: ClusterInputs<'_>) -> Assessment {
     inputs.assess(&UserChoices::default(), None, None, WallTime::from_unix_secs(0))
 }
 
@@ -127,7 +128,7 @@ fn ring(folder: &str) -> Input {
 
 fn read_again(error: &str, folder: &str) -> Assessment {
     let mut census = PodCensus::default();
-    census.logs_before_new_ring = Some(["your paste".to_owned()].into());
+    census.earlier_ring = Some(EarlierRing { at: None, has_fault: true });
     assess(collect([&("your paste".to_owned(), error.into()), &ring(folder)]).with_census(census))
 }
 

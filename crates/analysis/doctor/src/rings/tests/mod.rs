@@ -3,6 +3,7 @@
 
 mod ask_all;
 mod assessment;
+mod causes_and_times;
 mod counters;
 mod dead_ingesters;
 mod failed_join;

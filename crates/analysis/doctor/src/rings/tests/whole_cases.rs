@@ -254,7 +254,10 @@ fn failed_pushes_are_current_past_or_open_depending_on_how_the_log_goes_on() {
     };
     assert_eq!(verdict_on_requests(&[(5, failed), (1, routine)]), Some(Verdict::Act));
     assert_eq!(verdict_on_requests(&[(40, failed), (1, routine)]), Some(Verdict::Healthy));
-    assert_eq!(verdict_on_requests(&[(40, failed)]), Some(Verdict::CantTell));
+    // The newer rings end an error about their ingesters, but no other.
+    assert_eq!(verdict_on_requests(&[(40, failed)]), Some(Verdict::Healthy));
+    let timed_out = "level=warn msg=\"POST /loki/api/v1/push (500) 5s Response: context deadline exceeded\"";
+    assert_eq!(verdict_on_requests(&[(40, timed_out)]), Some(Verdict::CantTell));
 }
 
 #[test]
