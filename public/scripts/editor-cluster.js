@@ -57,11 +57,10 @@ export const computeOutcomes = async (settings) => {
  */
 export const computeTour = async (settings, whose) => {
   const request = { name: "survives", settings: Object.fromEntries(new URLSearchParams(settings)), whose };
-  /** @type {{rows?: unknown[], table?: Table, tour?: string | null}} */
-  let step = {};
-  while (!step.table) step = await ask(await whatIf(), { ...request, rows: step.rows });
-  if (!step.tour) throw new Error(step.table.headline);
-  return step.tour;
+  /** @type {{tour: string | null}} */
+  const { tour } = await ask(await whatIf(), { ...request, tour: true });
+  if (!tour) throw new Error((await computeTable(settings, () => false))?.table.headline);
+  return tour;
 };
 
 /** The comment that names the changes in a block of a trial, with the parameters that undo them. */

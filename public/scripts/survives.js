@@ -29,17 +29,24 @@ const update = async () => {
   element("try").setAttribute("href", `try.html${state.trial ? `#${new URLSearchParams({ settings: state.settings })}` : ""}`);
   try {
     const worker = await simulator();
-    /** @type {{html: Record<string, string>, rows?: unknown[], share?: Record<string, string>, tour?: string | null}} */
+    /** @type {{html: Record<string, string>, rows?: unknown[], share?: Record<string, string>}} */
     let step = { html: {} };
+    let rows;
     while (!step.share) {
-      step = await ask(worker, { ...request, rows: step.rows });
+      rows = step.rows;
+      step = await ask(worker, { ...request, rows });
       if (mine !== turn) return;
       for (const [id, content] of Object.entries(step.html)) setPart(id, content);
       revealAnswer();
     }
-    if (state.whose === "files" && !state.trial) storeOwnTour(step.tour ?? "");
     offerSnippets({ ...step.share, markdown: step.share.markdown + (ownFiles()?.markdown ?? "") });
     element("open-share").removeAttribute("disabled");
+
+    /** @type {{html: {tour: string}, tour: string | null}} */
+    const { html, tour } = await ask(worker, { ...request, rows, tour: true });
+    if (mine !== turn) return;
+    setPart("tour", html.tour);
+    if (state.whose === "files" && !state.trial) storeOwnTour(tour ?? "");
   } catch (error) {
     if (mine === turn) element("refused").textContent = messageOf(error);
   }

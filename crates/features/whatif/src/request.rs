@@ -8,7 +8,8 @@
 //! | that request plus `"samples"` of all jobs | the answer |
 //! | a request for `compare`, plus `"first": true` to leave out all simulations, or `"table": true` that of the steps | the answer, with its HTML and Markdown |
 //! | a request for `survives`, plus the `"rows"` of its last response and the state's `"finding"` and `"whose"` | `{"html", "rows"}`: the next step; the last has `"share"` |
-//! | either of those, plus the state's `"files"` and the time as `"now"` | the same, checked against those files |
+//! | that request plus `"tour": true`, with the `"rows"` that are done | `{"html", "tour"}`: the ways into the tour, and its block or null |
+//! | any of those three, plus the state's `"files"` and the time as `"now"` | the same, checked against those files |
 //! | `{"try"}`: a request of an experiment | see `experiment/request.rs` |
 //! | `{"cards", "at"}`: a run's link, and the playhead | `{"html"}`: its pods |
 //! | `{"read"}`: a ring, Helm values or a configuration | `{"settings", "note", "unknown", "ring"}`: the cluster in it |
@@ -40,7 +41,7 @@ use super::files::folder::select_candidates;
 use super::output::QueryJson;
 use super::run_view::cards::render_linked_cards;
 use super::supplement::{AnswerTable, Supplement};
-use super::survives::page::take_step;
+use super::survives::page::{prepare_tour, take_step};
 use super::survives::summary::Summary;
 use super::{Estimate, Samples, WhatIfAnswer, WhatIfQuery, WhatifError, experiment, page_state};
 
@@ -74,6 +75,9 @@ struct WorkerRequest {
     table: bool,
     /// The finished rows of what a cluster survives.
     rows: Option<Vec<Vec<Option<EventOutcome>>>>,
+    /// Whether it asks for that cluster's tour, in place of the table's next step.
+    #[serde(default)]
+    tour: bool,
     /// What the page's state has of a finding that stops Loki.
     finding: Option<FindingWords>,
     /// What it has of the reader's files.
@@ -133,7 +137,11 @@ fn handle_request(
     query.outline = request.files.map(Arc::new);
     query.now = request.now.map(|secs| WallTime::from_unix_secs(secs.into()));
     if query.is_survival() {
-        return take_step(&query, request.rows, request.finding);
+        return if request.tour {
+            Ok(prepare_tour(&query, request.rows.unwrap_or_default()))
+        } else {
+            take_step(&query, request.rows, request.finding)
+        };
     }
     if query.is_comparison() {
         let depth = if request.first {

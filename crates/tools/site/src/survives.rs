@@ -91,20 +91,23 @@ pub(crate) fn build_page(layout: &PageLayout, example: &Example) -> Result<Strin
 fn compute_table(example: &Example) -> (Map<String, Value>, Value) {
     let settings: Value = example.settings.split('&').filter_map(|pair| pair.split_once('=')).collect();
     let mut parts = Map::new();
-    let mut step = Value::Null;
-    loop {
-        step = ask(
-            &json!({ "name": "survives", "settings": settings, "whose": "example", "rows": step["rows"] }),
-        );
+    let mut request = json!({ "name": "survives", "settings": settings, "whose": "example" });
+    let mut share = loop {
+        let mut step = ask(&request);
         parts.extend(step["html"].as_object().cloned().unwrap_or_default());
         if step["rows"].is_null() {
-            // The Embed page offers these.
-            for form in ["frame", "element", "picture"] {
-                step["share"][form] = Value::Null;
-            }
-            return (parts, step["share"].take());
+            break step["share"].take();
         }
+        request["rows"] = step["rows"].take();
+    };
+    // The Embed page offers these.
+    for form in ["frame", "element", "picture"] {
+        share[form] = Value::Null;
     }
+
+    request["tour"] = true.into();
+    parts.extend(ask(&request)["html"].as_object().cloned().unwrap_or_default());
+    (parts, share)
 }
 
 fn time_field(query: &WhatIfQuery, name: &str) -> Markup {
@@ -135,6 +138,7 @@ mod tests {
             assert!(page.contains(text), "{text}");
         }
         assert!(!page.contains("waiting"));
+        assert!(page.contains("Tour this example"));
         let linked = questions::names().filter(|name| page.contains(&format!("href=\"{name}.html")));
         assert_eq!(linked.collect::<Vec<_>>(), ["compare"]);
     }

@@ -47,7 +47,7 @@ pub(crate) fn take_step(
             for row in 0..ROW_COUNT {
                 set(&format!("event-{row}"), render_empty_row(&table, row));
             }
-            set("tour", render_tour(&table, None));
+            set("tour", render_waiting_tour(&table));
             set("limits", render_limits(&table));
             set("remedy", render_waiting_remedy(&table));
             set("guides", render_guides(shape, None));
@@ -90,8 +90,6 @@ fn finish(query: &WhatIfQuery, table: QueryTable) -> Result<Value, WhatifError> 
     table["markdown"] = report.write_table::<Markdown>(SITE_PLACEHOLDER).text.into();
     let guides = render_guides(report.table.given().shape, report.recommended_guide());
     let first_fix = report.recommendation.iter().flatten().find_map(render_first_fix).unwrap_or_default();
-    let tour = report.tour();
-    let ways_in = render_tour(&report.table, tour.as_ref());
     let remedy = match report.recommendation? {
         Some(best) => render_remedy(&best)?,
         None if report.table.is_broken() => render_waiting_remedy(&report.table),
@@ -107,8 +105,18 @@ fn finish(query: &WhatIfQuery, table: QueryTable) -> Result<Value, WhatifError> 
             }
         },
     };
-    let html = json!({ "tour": ways_in.0, "remedy": remedy.0, "guides": guides.0, "first-fix": first_fix.0 });
-    Ok(json!({ "html": html, "share": share, "table": table, "tour": tour.map(|tour| tour.block) }))
+    let html = json!({ "remedy": remedy.0, "guides": guides.0, "first-fix": first_fix.0 });
+    Ok(json!({ "html": html, "share": share, "table": table }))
+}
+
+/// The tour has a request of its own, so that the advice doesn't wait for its rehearsals. `rows` are those that are done.
+pub(crate) fn prepare_tour(query: &WhatIfQuery, rows: Vec<Vec<Option<EventOutcome>>>) -> Value {
+    let mut table = QueryTable::new(query);
+    table.rows = rows.into_iter().take(ROW_COUNT).collect();
+    let report = SurvivalReport::finish(table);
+    let tour = report.tour();
+    let ways_in = tour.as_ref().map(|tour| render_tour(query, tour)).unwrap_or_default();
+    json!({ "html": { "tour": ways_in.0 }, "tour": tour.map(|tour| tour.block) })
 }
 
 fn name_subject(query: &WhatIfQuery) -> &'static str {
@@ -120,18 +128,22 @@ fn name_subject(query: &WhatIfQuery) -> &'static str {
     }
 }
 
-/// Without a `tour`, the button keeps its place until the table is done.
-fn render_tour(table: &QueryTable, tour: Option<&Tour>) -> Markup {
+/// The button keeps its place until the tour is ready.
+fn render_waiting_tour(table: &QueryTable) -> Markup {
     html! {
-        @if let Some(tour) = tour {
-            @let address = tour.address_in_path();
-            a class="button primary plays" href={ (address) "&step=" (tour.survival_start + 1) } { span { "Tour " (name_subject(&table.query)) } }
-            p {
-                "See these answers in " (spell_number(tour.steps.len() - tour.survival_start)) " steps, or play one row of the table. "
-                a href=(address) { "Start with the ring and gossip" } "."
-            }
-        } @else if !table.is_broken() && !table.is_complete() {
+        @if !table.is_broken() {
             button type="button" class="primary plays" disabled { "Preparing the tour…" }
+        }
+    }
+}
+
+fn render_tour(query: &WhatIfQuery, tour: &Tour) -> Markup {
+    let address = tour.address_in_path();
+    html! {
+        a class="button primary plays" href={ (address) "&step=" (tour.survival_start + 1) } { span { "Tour " (name_subject(query)) } }
+        p {
+            "See these answers in " (spell_number(tour.steps.len() - tour.survival_start)) " steps, or play one row of the table. "
+            a href=(address) { "Start with the ring and gossip" } "."
         }
     }
 }

@@ -317,6 +317,24 @@ fn the_page_gets_the_table_of_the_command_line_one_row_at_a_time() {
 }
 
 #[test]
+fn the_tour_has_a_request_of_its_own_so_that_the_advice_does_not_wait_for_it() {
+    let settings: Value = EXAMPLES[0].settings.split('&').filter_map(|pair| pair.split_once('=')).collect();
+    let ask = |rows: Value, tour: bool| -> Value {
+        let request = json!({ "name": "survives", "settings": settings, "rows": rows, "tour": tour });
+        serde_json::from_str(&respond(&request.to_string())).unwrap()
+    };
+    let rows = json!(REPORTS[0].table.rows);
+
+    let advice = ask(rows.clone(), false);
+    assert!(advice["share"].is_object() && advice["tour"].is_null() && advice["html"]["tour"].is_null());
+
+    let tour = ask(rows, true);
+    assert_eq!(tour["tour"], REPORTS[0].write_tour().unwrap());
+    assert!(tour["html"]["tour"].as_str().unwrap().contains("Start with the ring and gossip"));
+    assert_eq!(ask(Value::Null, true), tour);
+}
+
+#[test]
 fn the_link_of_each_row_plays_its_run() {
     let shape = query(EXAMPLES[0].settings).shape();
     for judged in
