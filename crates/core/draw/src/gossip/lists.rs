@@ -26,8 +26,10 @@ pub(super) struct Lists<'a> {
     lists: &'a [RingList],
     /// The separate rings for which there is no room.
     omitted_count: usize,
+    /// What the names in all lists begin with. A list of one entry would also drop its zone, if it had its own prefix.
+    prefix: &'a str,
     arrangement: Arrangement,
-    /// Of each list.
+    /// The width of each list.
     width: f64,
     /// The height of a row, and of a heading.
     pitch: f64,
@@ -57,8 +59,17 @@ impl<'a> Lists<'a> {
     }
 
     fn new(lists: &'a [RingList], arrangement: Arrangement, width: f64) -> Self {
+        let prefix = common_prefix(lists.iter().flat_map(|list| &list.entries).map(|entry| &*entry.name));
         let (lists, omitted) = lists.split_at(lists.len().min(MAX_LISTS));
-        Self { lists, omitted_count: omitted.len(), arrangement, width, pitch: MIN_PITCH, max_entries: 3 }
+        Self {
+            lists,
+            omitted_count: omitted.len(),
+            prefix,
+            arrangement,
+            width,
+            pitch: MIN_PITCH,
+            max_entries: 3,
+        }
     }
 
     /// With its heading, and with the row that counts the rest or says that it is empty.
@@ -115,13 +126,12 @@ impl<'a> Lists<'a> {
         Font { anchor: Anchor::End, ..NOTE }.write(column, start_of(0).offset(inner_width, 0.0), scene);
 
         let entries = choose_entries(&list.entries, self.max_entries);
-        let prefix = common_prefix(list.entries.iter().map(|entry| &*entry.name));
         for (entry, row) in entries.iter().zip(1..) {
             if self.arrangement == Arrangement::Stacked {
                 let above = start_of(row).offset(-self.padding(), -self.pitch / 2.0);
                 scene.add_layer(Role::Line, Style::Stroke(1.0)).line(above, above.offset(self.width, 0.0));
             }
-            self.paint_entry(entry, &entry.name[prefix.len()..], start_of(row), inner_width, scene);
+            self.paint_entry(entry, start_of(row), inner_width, scene);
         }
         match list.entries.len() - entries.len() {
             _ if entries.is_empty() => NOTE.write("The ring is empty.", start_of(1), scene),
@@ -130,7 +140,7 @@ impl<'a> Lists<'a> {
         }
     }
 
-    fn paint_entry(&self, entry: &ListEntry, own_part: &str, start: Point, width: f64, scene: &mut Scene) {
+    fn paint_entry(&self, entry: &ListEntry, start: Point, width: f64, scene: &mut Scene) {
         let role = match entry.state {
             DisplayedState::ACTIVE => Role::Good,
             DisplayedState::Unhealthy => Role::Bad,
@@ -155,6 +165,7 @@ impl<'a> Lists<'a> {
 
         scene.add_layer(entry.colour, Style::Fill).disc(start.offset(4.0, 0.0), 4.5);
         let name_font = Font { role: Role::Ink, ..NOTE };
+        let own_part = &entry.name[self.prefix.len()..];
         let name = match name_font.shorten(&entry.name, state_left - start.x - 14.0) {
             // The part by which the names differ reads better than a cut word.
             name if name.starts_with('…') && name.len() > own_part.len() => own_part.to_owned(),

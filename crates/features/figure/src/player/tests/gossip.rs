@@ -45,6 +45,18 @@ fn each_side_of_a_cut_has_its_own_list() {
 }
 
 #[test]
+fn on_a_phone_a_list_of_one_entry_shortens_its_name_as_the_other_list_does() {
+    let pod = "loki-ingester-zone-c-1";
+    let steps = format!(
+        "step: a\ndraw: gossip\ndo: kill {pod}\nwait: 70s\ndo: cut {pod}\ndo: start {pod}\nwait: 70s"
+    );
+    let labels = labels(&mut open_at(&format!("{IN_ZONES}{steps}"), 1), ROOMS[2]);
+
+    let own_list = labels.iter().rposition(|text| text.starts_with("/ring on")).unwrap();
+    assert_eq!(labels[own_list + 1..][..2], ["ACTIVE", "c-1"], "{labels:?}");
+}
+
+#[test]
 fn a_large_cluster_keeps_its_troubled_pods_and_counts_the_rest() {
     let mut player = open_at(
         "mode: simple-scalable\ningesters: 40\nstep: a\ndraw: gossip\ndo: kill loki-write-33\nwait: 70s",

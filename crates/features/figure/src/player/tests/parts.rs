@@ -1,6 +1,8 @@
 //! The line `draw`.
 
+use ringside_draw::ring::Rect;
 use ringside_draw::sheet::Content;
+use ringside_draw::text_width::text_width;
 
 use super::*;
 use crate::storyboard::Storyboard;
@@ -18,10 +20,12 @@ fn has_label(player: &mut Player, part: &str) -> bool {
 #[test]
 fn draw_changes_no_verdict_and_no_run() {
     let [mut drawn, mut whole] = [TOUR, &without_draw(TOUR)].map(open);
+    // `draw` also chooses the picture, which Simulate opens as its second one.
+    let link_of = |player: &Player| RunLink { second: None, ..player.simulate_link() };
 
     for step in 1..=drawn.steps.len() {
         assert_eq!(go_to(&mut drawn, step).verdicts, go_to(&mut whole, step).verdicts, "step {step}");
-        assert_eq!(drawn.simulate_link().scenario, whole.simulate_link().scenario);
+        assert_eq!(link_of(&drawn), link_of(&whole), "step {step}");
     }
 }
 
@@ -92,6 +96,41 @@ fn draw_hides_no_failure() {
 #[test]
 fn only_the_first_step_with_tokens_labels_one() {
     assert_eq!([5, 6].map(|step| has_label(&mut open_at(TOUR, step), "its token")), [true, false]);
+}
+
+#[test]
+fn on_a_phone_the_labels_of_an_arc_and_its_token_lie_beside_each_other_and_off_the_ring() {
+    for cluster in [
+        "mode: single-binary\ningesters: 1\nreplication-factor: 1",
+        "mode: simple-scalable",
+        "mode: distributed\ningesters: 6\nzones: 3",
+    ] {
+        let mut player =
+            open_at(&format!("{cluster}\nstep: a\nreset: num-tokens=4, seed=2\ndraw: tokens"), 1);
+        for room in [PHONE, Size { width: 342.0, height: 300.0 }] {
+            let mut scene = Scene::default();
+            let size = player.paint(room, &mut scene).size;
+            let [arc, token] = ["an arc of", "its token"].map(|start| {
+                let (label, text) = scene.labels().find(|(_, text)| text.starts_with(start)).unwrap();
+                Rect::from_text(
+                    label.at,
+                    label.anchor,
+                    text_width(text, label.size, label.strong),
+                    label.size,
+                )
+            });
+            assert!(!arc.overlaps(&token), "{cluster} in {room:?}");
+
+            let ring = player.figure.diagram.painted_round(None).unwrap().layout;
+            for label in [arc, token] {
+                assert!(label.distance(ring.center) > ring.radius, "{cluster} in {room:?}");
+                assert!(
+                    size.contains(label.from, 0.0) && size.contains(label.to, 0.0),
+                    "{cluster} in {room:?}"
+                );
+            }
+        }
+    }
 }
 
 #[test]
