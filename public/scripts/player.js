@@ -5,7 +5,7 @@ import { all, create, messageOf, one } from "./dom.js";
 import { offerHandle } from "./player-stream.js";
 
 /** @typedef {{style: "plain" | "bold" | "code", text: string}} Span */
-/** @typedef {{tone: string, text: string, note: string, recovery: string}} Verdict */
+/** @typedef {{tone: string, text: string, note: string, recovery: string, explanation: string | null}} Verdict */
 /** @typedef {{kind: string, label: string, text: string}} Quote */
 /** @typedef {{headline: Span[], body: Span[], source: string, button: string, chapter: string | null, when: string, seconds: number}} Step */
 /** @typedef {{title: string, steps: Step[], table: string | null, comparison: string | null}} Outline */
@@ -73,9 +73,10 @@ const toPlaceholder = (step) =>
   );
 
 /** @param {Verdict} verdict */
-const toChip = ({ tone, text, note, recovery }) => {
+const toChip = ({ tone, text, note, recovery, explanation }) => {
   const ending = recovery ? [", ", create("b", {}, recovery)] : [];
   const chip = create("li", { className: recovery ? `${tone} recovered` : tone }, create("span", {}, text, " ", create("small", {}, note, ...ending)));
+  if (explanation) chip.title = explanation;
   chip.part.add("chip");
   return chip;
 };
@@ -140,7 +141,8 @@ export class Player {
     const notes = this.#part("notes");
     root.addEventListener("click", ({ target }) => {
       if (!(target instanceof Element) || target.closest("#notes, #tools")) return;
-      this.#showNotes(Boolean(notes.hidden && target.closest("[aria-controls=notes]")));
+      // A finger gets no tooltip, so a verdict that has one opens the notes, which say the same.
+      this.#showNotes(Boolean(notes.hidden && target.closest("[aria-controls=notes], #verdicts [title]")));
     });
   }
 

@@ -128,13 +128,12 @@ impl Figure {
         stretch
     }
 
-    /// For a story's step from `start` to this instant. `step_ends` are those of its run, up to its own.
+    /// For the `stretch` of a story's step up to this instant. `step_ends` are those of its run, up to its own.
     pub(crate) fn list_verdicts(
         &self,
-        start: Instant,
+        stretch: &Stretch<'_>,
         mut step_ends: impl Iterator<Item = Instant>,
     ) -> Vec<Verdict> {
-        let stretch = self.stretch(start);
         let has_failed_at = |end| {
             let moment = self.branch().record().moment_at(end);
             end < self.now() && moment.level(RequestKind::Pushes).has_failures()
@@ -147,9 +146,9 @@ impl Figure {
         }
     }
 
-    /// The pods at this instant, and what they have gone through since `start`.
-    pub(crate) fn cards(&self, start: Instant) -> PodStrip {
-        let mut strip = self.stretch(start).cards();
+    /// The pods at this instant, and what they have gone through in `stretch`.
+    pub(crate) fn cards(&self, stretch: &Stretch<'_>) -> PodStrip {
+        let mut strip = stretch.cards();
         self.annotations().relabel(&mut strip.tiles, self.now());
         strip
     }

@@ -107,7 +107,7 @@ impl Storyboard {
             ));
         }
 
-        let content = self.paint_content(index, step_time.start)?;
+        let picture = self.paint_picture(index)?;
         let step = &self.steps[index];
         let stretch = self.figure.stretch(step_time.start);
         for note in stretch.notes() {
@@ -119,11 +119,11 @@ impl Storyboard {
         let time = match (&label, elapsed) {
             (Some(label), _) => label.clone(),
             (None, Duration::ZERO) => "at the start".to_owned(),
-            (None, _) => format!("after {}", describe_time(elapsed)),
+            (None, _) => describe_elapsed(elapsed),
         };
         let run = &self.runs[self.run_index];
         let step_ends = (run.steps.start..=index).map(|step| run.time_of(step).end);
-        let verdicts = self.figure.list_verdicts(step_time.start, step_ends);
+        let verdicts = self.figure.list_verdicts(&stretch, step_ends);
         let mut errors = stretch.errors();
         if step.drawing.is_some_and(|drawing| drawing.picture == StepPicture::Gossip)
             && let Some(quote) = quote_join(self.figure.branch(), step_time.start)
@@ -138,7 +138,7 @@ impl Storyboard {
                 new_run: self.describe_new_run(index),
                 caption: step.caption.spans(),
                 time,
-                content,
+                content: picture.map_or_else(|| Content::Cards(self.figure.cards(&stretch)), Content::View),
                 verdicts,
                 errors,
             },
@@ -149,21 +149,19 @@ impl Storyboard {
         self.begin_step(index + 1)
     }
 
-    fn paint_content(&mut self, index: usize, start: Instant) -> Result<Content, BlockError> {
+    /// `None` if the step shows cards.
+    fn paint_picture(&mut self, index: usize) -> Result<Option<Picture>, BlockError> {
         let step = &self.steps[index];
         let view = match step.drawing {
             // Parts only reduce the player's picture, so they leave an image its cards.
             Some(Drawing { picture: StepPicture::Pods, is_named: false }) if self.view.is_none() => None,
             Some(Drawing { picture: StepPicture::Gossip, .. }) => {
-                return Ok(Content::View(paint_gossip(step, &self.figure)));
+                return Ok(Some(paint_gossip(step, &self.figure)));
             }
             Some(drawing) => Some(drawing.picture.name()),
             None => self.view.as_deref(),
         };
-        Ok(match view {
-            Some(view) => Content::View(paint_step(view, &mut self.figure)?),
-            None => Content::Cards(self.figure.cards(start)),
-        })
+        view.map(|view| paint_step(view, &mut self.figure)).transpose()
     }
 
     /// It names the cluster if the heading has another.
@@ -259,11 +257,8 @@ impl Storyboard {
         join_sentences([&*self.notes(), &describe_symbols(&self.shown_steps())])
     }
 
-    /// A label changes no run, so a reader has to know how long that was.
     fn describe_length(&self) -> String {
-        let Some(time) = self.labelled_time else { return String::new() };
-        let time = describe_time(Duration::from_secs(time.as_secs()));
-        format!("The times are labels: the simulation covers {time}.")
+        self.labelled_time.map(explain_time_labels).unwrap_or_default()
     }
 
     fn describe_step(&self, index: usize) -> String {
@@ -309,6 +304,17 @@ fn paint_gossip(step: &StoryStep, figure: &Figure) -> Picture {
     let mut scene = Scene::default();
     gossip.paint(None, size, &mut scene);
     Picture { scene, size, title: gossip.describe(figure) }
+}
+
+/// The time of a step that ends this long after the start of its run.
+pub(super) fn describe_elapsed(elapsed: Duration) -> String {
+    format!("after {}", describe_time(elapsed))
+}
+
+/// A label changes no run, so a reader has to know how long the simulation was.
+pub(super) fn explain_time_labels(simulated: Duration) -> String {
+    let time = describe_time(Duration::from_secs(simulated.as_secs()));
+    format!("The times are labels: the simulation covers {time}.")
 }
 
 /// Rounding would give two steps the same time.

@@ -8,6 +8,7 @@ use ringside_draw::beliefs::{BeliefMatrix, describe_matrix};
 use ringside_draw::copies::streams::Stream;
 use ringside_draw::copies::view::{CopiesPicture, StreamChoice};
 use ringside_draw::geometry::{Point, Size};
+use ringside_draw::pods::PodParts;
 use ringside_draw::pods::flow::lines::FlowPicture;
 use ringside_draw::pods::flow::motion::Pace;
 use ringside_draw::pods::flow::paint::PaintedFlow;
@@ -81,6 +82,29 @@ pub(super) fn make_flow(watcher: &mut PodsWatcher, figure: &Figure, pace: Pace) 
     picture
 }
 
+/// Falls back on the short picture if `paint_wide` has none for `room`, or its picture would have to shrink too much.
+pub(super) fn paint_wide_or_short(
+    picture: &FlowPicture,
+    parts: Option<PodParts>,
+    room: Size,
+    paint_wide: impl FnOnce(&mut Scene) -> Option<PaintedFlow>,
+) -> (Scene, PaintedFlow) {
+    let mut scene = Scene::default();
+    if let Some(wide) = paint_wide(&mut scene)
+        && scale_to_fit(wide.pods.size, room) >= MIN_SCALE
+    {
+        return (scene, wide);
+    }
+
+    let mut scene = Scene::default();
+    let short = picture.paint_short(room, parts, &mut scene);
+    (scene, short)
+}
+
+pub(super) fn scale_to_fit(size: Size, room: Size) -> f64 {
+    (room.width / size.width).min(room.height / size.height)
+}
+
 #[derive(Default)]
 struct Pods {
     /// The time, the number of steps, the stream and the selected pod for which the picture was made.
@@ -108,16 +132,10 @@ impl Pods {
     /// Paints what stands still, at the scale at which it fits.
     fn paint_backdrop(&mut self, room: Size) {
         let Some(picture) = &self.picture else { return };
-        let fit = |painted: &PaintedFlow| {
-            (room.width / painted.pods.size.width).min(room.height / painted.pods.size.height)
-        };
-        self.scene = Scene::default();
-        let wide = (room.width >= MAX_SHORT_WIDTH).then(|| picture.paint(room.width, &mut self.scene));
-        self.painted = wide.filter(|wide| fit(wide) >= MIN_SCALE).unwrap_or_else(|| {
-            self.scene = Scene::default();
-            picture.paint_short(room, None, &mut self.scene)
+        (self.scene, self.painted) = paint_wide_or_short(picture, None, room, |scene| {
+            (room.width >= MAX_SHORT_WIDTH).then(|| picture.paint(room.width, scene))
         });
-        self.scale = fit(&self.painted);
+        self.scale = scale_to_fit(self.painted.pods.size, room);
         self.scene.scale(self.scale);
     }
 

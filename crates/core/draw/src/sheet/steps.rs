@@ -2,7 +2,7 @@
 
 use ringside_engine::base::text::join_sentences;
 
-use super::verdicts::{RequestError, Tone, Verdict, paint_errors, paint_list};
+use super::verdicts::{RequestError, Verdict, paint_errors, paint_list};
 use super::{GAP, MARGIN, Picture, Sheet, WIDTH, line_height};
 use crate::geometry::{Point, Size};
 use crate::palette::Role;
@@ -142,15 +142,14 @@ pub fn describe_symbols(steps: &[&SheetStep]) -> String {
     let has_hollow_arc = cards.flat_map(|card| card.ring.iter().flatten()).any(|arc| arc.is_unhealthy);
     let has_replay =
         strips.clone().flat_map(|strip| &strip.notes).any(|note| note.setback == Setback::Replaying);
-    let lacks_spare =
-        steps.iter().flat_map(|step| &step.verdicts).any(|verdict| verdict.tone == Tone::NoSpare);
+    let explanation = steps.iter().flat_map(|step| &step.verdicts).find_map(Verdict::explain);
 
     let circle = strips.map(|strip| format!("Each circle is that {}’s copy of the ring.", strip.unit)).next();
     let parts = [
         (circle.is_some(), &*circle.unwrap_or_default()),
         (has_hollow_arc, "A hollow arc is an entry that seems dead, which Loki calls UNHEALTHY."),
         (has_replay, "The WAL is an ingester’s recent lines on disk."),
-        (lacks_spare, "With no spare, one more fault can fail requests."),
+        (explanation.is_some(), explanation.unwrap_or_default()),
     ];
     join_sentences(parts.map(|(applies, text)| if applies { text } else { "" }))
 }

@@ -41,6 +41,11 @@ pub struct RequestError {
 }
 
 impl Verdict {
+    /// What its note means, if a new reader can't guess that.
+    pub fn explain(&self) -> Option<&'static str> {
+        (self.tone == Tone::NoSpare).then_some("With no spare, one more fault can fail requests.")
+    }
+
     pub fn full_note(&self) -> String {
         if self.recovery.is_empty() { self.note.clone() } else { format!("{}, {}", self.note, self.recovery) }
     }

@@ -24,7 +24,7 @@ use crate::Figure;
 use crate::block::BlockError;
 use crate::block::parts::Parts;
 use crate::gossip::Gossip;
-use crate::views::{MIN_SCALE, View, find_view, make_flow};
+use crate::views::{MIN_SCALE, View, find_view, make_flow, paint_wide_or_short, scale_to_fit};
 
 const PODS_WIDTH: f64 = 1_000.0;
 /// In a lower room, cards stand in for the pods. They and the other pictures may then be higher than the room.
@@ -218,7 +218,7 @@ impl Pods {
 
     fn paint_cards(&mut self, figure: &Figure, width: f64, scene: &mut Scene) -> Fit {
         let start = figure.diagram.presented_since.unwrap_or(Instant::START);
-        let cards = self.cards.get_or_insert_with(|| figure.cards(start));
+        let cards = self.cards.get_or_insert_with(|| figure.cards(&figure.stretch(start)));
         Fit { size: Size { width, height: cards.paint(Point::default(), width, scene) }, scale: 1.0 }
     }
 
@@ -246,34 +246,25 @@ impl Pods {
 
 impl Fit {
     fn within(room: Size, size: Size) -> Self {
-        Self { size, scale: (room.width / size.width).min(room.height / size.height) }
+        Self { size, scale: scale_to_fit(size, room) }
     }
 }
 
 impl Backdrop {
     fn new(picture: &FlowPicture, parts: Option<PodParts>, figure: &Figure, room: Size) -> Self {
-        Self::wide(picture, parts, figure, room).unwrap_or_else(|| {
-            let mut scene = Scene::default();
-            let painted = picture.paint_short(room, parts, &mut scene);
-            Self { room, scene, fit: Fit::within(room, painted.pods.size), painted }
-        })
-    }
-
-    /// `None` if it would have to shrink too much.
-    fn wide(picture: &FlowPicture, parts: Option<PodParts>, figure: &Figure, room: Size) -> Option<Self> {
         let has_gateways = !picture.pods.gateways.is_empty();
         let widths = [has_gateways.then_some(WIDTH_WITH_GATEWAYS), Some(PODS_WIDTH)];
-        let width = widths.into_iter().flatten().find(|width| room.width >= width * MIN_SCALE)?;
-        let mut scene = Scene::default();
-        let painted = match parts {
-            Some(parts) => picture.paint_parts(width, parts, &mut scene),
-            None => picture.paint_with(width, Captions::HiddenWithLegend, &mut scene),
-        };
-        let (mut gossip, _) = repeat_messages(figure, Duration::ZERO);
-        gossip.retain(|message| message.kind == MessageKind::Gossip && message.arrives.is_some());
-        painted.motion.paint_gossip_ways(&gossip, &mut scene);
-
-        let fit = Fit::within(room, painted.pods.size);
-        (fit.scale >= MIN_SCALE).then_some(Self { room, scene, painted, fit })
+        let (scene, painted) = paint_wide_or_short(picture, parts, room, |scene| {
+            let width = widths.into_iter().flatten().find(|width| room.width >= width * MIN_SCALE)?;
+            let painted = match parts {
+                Some(parts) => picture.paint_parts(width, parts, scene),
+                None => picture.paint_with(width, Captions::HiddenWithLegend, scene),
+            };
+            let (mut gossip, _) = repeat_messages(figure, Duration::ZERO);
+            gossip.retain(|message| message.kind == MessageKind::Gossip && message.arrives.is_some());
+            painted.motion.paint_gossip_ways(&gossip, scene);
+            Some(painted)
+        });
+        Self { room, scene, fit: Fit::within(room, painted.pods.size), painted }
     }
 }

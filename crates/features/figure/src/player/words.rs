@@ -6,13 +6,13 @@ use ringside_draw::sheet::Verdict;
 use ringside_draw::wrapping::{Span, SpanStyle};
 use ringside_engine::base::text::{format_list, join_sentences};
 use ringside_simulator::narration::quotes::{Quote, list_quotes};
-use ringside_simulator::narration::summary::describe_cluster;
+use ringside_simulator::narration::summary::{Stretch, describe_cluster};
 use serde_json::{Value, json};
 
 use super::Player;
 use crate::block::step::StoryStep;
 use crate::still::join_distinct;
-use crate::storyboard::describe_time;
+use crate::storyboard::{describe_elapsed, describe_time, explain_time_labels};
 
 /// The words about the step so far.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -34,7 +34,15 @@ pub struct Status {
 impl Status {
     pub fn to_json(&self) -> Value {
         let outcome: Vec<_> = self.verdicts.iter().map(Verdict::describe).collect();
-        let verdict_to_json = |Verdict { tone, text, note, recovery, .. }: &Verdict| json!({ "tone": tone.name(), "text": text, "note": note, "recovery": recovery });
+        let verdict_to_json = |verdict: &Verdict| {
+            json!({
+                "tone": verdict.tone.name(),
+                "text": verdict.text,
+                "note": verdict.note,
+                "recovery": verdict.recovery,
+                "explanation": verdict.explain(),
+            })
+        };
         let quote_to_json = |Quote { kind, label, text }: &Quote| json!({ "kind": kind.name(), "label": label, "text": text });
         json!({
             "verdicts": self.verdicts.iter().map(verdict_to_json).collect::<Value>(),
@@ -82,7 +90,7 @@ impl Player {
         let time = match self.elapsed_at(index) {
             _ if self.runs[self.run_of(index)].spec.annotations.hides_ages => step.when.clone(),
             Duration::ZERO => None,
-            elapsed => Some(format!("after {}", describe_time(elapsed))),
+            elapsed => Some(describe_elapsed(elapsed)),
         };
         let new_run = (index > 0 && step.is_reset()).then(|| "new run".to_owned());
         new_run.into_iter().chain(time).collect::<Vec<_>>().join(", ")
@@ -93,30 +101,30 @@ impl Player {
         let run = &self.runs[self.run_index];
         let mut simulated = "simulated".to_owned();
         let mut notes = self.figure.caption_with_assumptions("");
-        // A time label changes no run, so the reader has to know how long that was.
         if self.figure.annotations().hides_ages {
-            let total = describe_time(self.elapsed_at(run.steps.end - 1));
-            simulated = format!("{total} simulated");
-            notes =
-                join_sentences([&*format!("The times are labels: the simulation covers {total}."), &notes]);
+            let total = self.elapsed_at(run.steps.end - 1);
+            simulated = format!("{} simulated", describe_time(total));
+            notes = join_sentences([&*explain_time_labels(total), &notes]);
         }
         let notes = stretch.notes().iter().fold(notes, |notes, note| join_distinct(&notes, note));
+        let verdicts = self.list_verdicts(&stretch);
+        let explanation = verdicts.iter().find_map(Verdict::explain).unwrap_or_default();
         let shows_pods = self.view_name() == "pods";
         Status {
-            verdicts: self.list_verdicts(),
+            verdicts,
             quotes: list_quotes(self.figure.branch(), self.start(), stretch.errors(), shows_pods),
             description,
             copies: self.figure.describe_copies(),
             simulated,
             cluster: describe_cluster(self.figure.simulation()),
-            notes: join_sentences([&*notes, &self.describe_resets()]),
+            notes: join_sentences([&*notes, explanation, &self.describe_resets()]),
         }
     }
 
-    fn list_verdicts(&self) -> Vec<Verdict> {
+    fn list_verdicts(&self, stretch: &Stretch<'_>) -> Vec<Verdict> {
         let run = &self.runs[self.run_index];
         let ends = run.steps.clone().take_while(|step| *step <= self.index).map(|step| run.time_of(step).end);
-        self.figure.list_verdicts(self.start(), ends)
+        self.figure.list_verdicts(stretch, ends)
     }
 
     fn describe_resets(&self) -> String {

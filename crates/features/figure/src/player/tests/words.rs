@@ -4,7 +4,7 @@ use super::*;
 
 const CLUSTER: &str = "mode: simple-scalable\ningesters: 3\nunready-pods: on\ngateway: 1\n";
 
-/// Those of the last step, each with its label.
+/// The quotes of the last step, each with its label.
 fn list_quotes(steps: &str) -> Vec<String> {
     let mut player = open(&format!("{CLUSTER}{steps}"));
     let last = player.steps.len();
@@ -84,4 +84,15 @@ fn in_a_low_room_the_cards_stand_in_for_the_pods() {
 
     assert_eq!([240.0, 239.0].map(|height| has_store(&mut player, height)), [true, false]);
     assert!(labels(&mut player, Size { width: 656.0, height: 130.0 }).contains(&"loki-write-1".to_owned()));
+}
+
+#[test]
+fn no_spare_is_explained_on_its_verdict_and_in_the_notes() {
+    const EXPLANATION: &str = "With no spare, one more fault can fail requests.";
+    let mut player = open(&format!("{CLUSTER}step: a\nstep: b\ndo: kill loki-write-2\nwait: 70s"));
+    let [healthy, degraded] = [1, 2].map(|step| go_to(&mut player, step));
+
+    assert!(!healthy.to_json().to_string().contains(EXPLANATION));
+    assert_eq!(degraded.to_json()["verdicts"][1]["explanation"], EXPLANATION);
+    assert!(degraded.notes.contains(EXPLANATION), "{}", degraded.notes);
 }
