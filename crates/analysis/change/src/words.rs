@@ -60,9 +60,13 @@ pub fn describe_event(shape: ClusterShape, event: Event) -> String {
 }
 
 /// `a write pod`, or `the pod` if there is no other.
-pub(crate) fn describe_one(shape: ClusterShape) -> String {
+pub fn describe_one(shape: ClusterShape) -> String {
+    if shape.ingesters == 1 { format!("the {}", pod_noun(shape)) } else { describe_any(shape) }
+}
+
+/// Such as `a write pod`, even if the cluster only has one.
+pub fn describe_any(shape: ClusterShape) -> String {
     match pod_noun(shape) {
-        noun if shape.ingesters == 1 => format!("the {noun}"),
         noun @ "ingester" => format!("an {noun}"),
         noun => format!("a {noun}"),
     }

@@ -437,8 +437,12 @@ impl Recommendation {
         for cells in self.setbacks.chunk_by(|a, b| a.row == b.row) {
             let Some(run) = &self.runs[cells[0].row] else { continue };
             let before = self.before[cells[0].row];
-            let mut effects: Vec<_> =
-                cells.iter().map(|cell| describe_harm(cell.column, before, run.outcome)).collect();
+            let describe = |column, naming| describe_harm(column, naming, before, run.outcome);
+            let has_both_kinds = matches!(cells, [_, second, ..] if second.column == Column::Queries);
+            let [pushes, queries] =
+                [Column::Pushes, Column::Queries].map(|it| describe(it, Naming::Requests));
+            let naming = if has_both_kinds && pushes != queries { Naming::ByKind } else { Naming::Requests };
+            let mut effects: Vec<_> = cells.iter().map(|cell| describe(cell.column, naming)).collect();
             effects.dedup();
 
             let event = describe_event(self.now, run.event);
@@ -457,8 +461,21 @@ impl Recommendation {
     }
 }
 
+/// What a clause calls the requests that fail for longer.
+#[derive(Clone, Copy)]
+enum Naming {
+    Requests,
+    /// Pushes or queries, because the other kind has a clause that differs.
+    ByKind,
+}
+
 /// A cell as a clause.
-fn describe_harm(column: Column, before: Option<EventOutcome>, outcome: EventOutcome) -> String {
+fn describe_harm(
+    column: Column,
+    naming: Naming,
+    before: Option<EventOutcome>,
+    outcome: EventOutcome,
+) -> String {
     let fails_longer = |of: fn(EventOutcome) -> RequestOutcome| {
         let [before, after] = [of(before?), of(outcome)];
         (before.level == after.level && after.has_failures())
@@ -470,7 +487,12 @@ fn describe_harm(column: Column, before: Option<EventOutcome>, outcome: EventOut
         Column::Lines => None,
     };
     if let Some(secs) = extra_secs {
-        return format!("requests fail for {} more", format_outage(secs));
+        let subject = match (naming, column) {
+            (Naming::Requests, _) => "requests",
+            (Naming::ByKind, Column::Pushes) => "pushes",
+            (Naming::ByKind, _) => "queries",
+        };
+        return format!("{subject} fail for {} more", format_outage(secs));
     }
 
     let (noun, requests) = match (column, outcome.lines) {

@@ -1,7 +1,7 @@
 //! The captions of a tour's last two steps: the change that helps most, and what it gains.
 
 use ringside_change::event::Event;
-use ringside_change::outcome::{EventOutcome, LineOutcome, RequestLevel};
+use ringside_change::outcome::{EventOutcome, LineOutcome, RequestLevel, RequestOutcome};
 use ringside_change::words::describe_event;
 use ringside_engine::base::text::{capitalize, join_sentences};
 use ringside_survival::remedy::Remedy;
@@ -167,18 +167,8 @@ fn describe_remainder(words: &EventWords, longer: Option<&EventWords>) -> String
             return format!("You still lose the newest lines, because they aren’t flushed for {time}.");
         }
         Some((requests, worst)) => {
-            let length = words.describe_length(worst);
-            let earlier = longer.and_then(|longer| Some(longer.describe_length(longer.failures()?.1)));
-            match earlier.filter(|earlier| *earlier != length) {
-                Some(earlier) => {
-                    format!(
-                        "{} fail {length} instead of {}.",
-                        capitalize(&requests),
-                        earlier.trim_start_matches("for ")
-                    )
-                }
-                None => format!("But {requests} fail {length}."),
-            }
+            let comparison = longer.and_then(|longer| compare_outages(words, longer));
+            comparison.unwrap_or_else(|| format!("But {requests} fail {}.", words.describe_length(worst)))
         }
         None if pushes.level.max(queries.level) == RequestLevel::Unknown => {
             "Requests may still fail briefly.".to_owned()
@@ -190,4 +180,27 @@ fn describe_remainder(words: &EventWords, longer: Option<&EventWords>) -> String
         None => String::new(),
     };
     join_sentences([&*requests, &words.describe_kept_lines()])
+}
+
+/// Names the lengths of an outage that got shorter. `None` if they read alike.
+fn compare_outages(words: &EventWords, longer: &EventWords) -> Option<String> {
+    let compare = |now: RequestOutcome, earlier: RequestOutcome| {
+        let (length, earlier_length) = (words.describe_length(now), longer.describe_length(earlier));
+        let is_shorter = now.has_failures() && now.nominal_seconds() < earlier.nominal_seconds();
+        (is_shorter && length != earlier_length)
+            .then(|| format!("fail {length} instead of {}", earlier_length.trim_start_matches("for ")))
+    };
+    let (requests, worst) = words.failures()?;
+    if let Some(lengths) = compare(worst, longer.failures()?.1) {
+        return Some(format!("{} {lengths}.", capitalize(&requests)));
+    }
+
+    // The longest outage is no shorter, so the gain is with the other kind of request.
+    let [now, earlier] = [words.outcome, longer.outcome];
+    let (gaining, lengths, others) = if worst == now.pushes {
+        ("Queries", compare(now.queries, earlier.queries)?, "pushes")
+    } else {
+        ("Pushes", compare(now.pushes, earlier.pushes)?, "queries")
+    };
+    Some(format!("{gaining} {lengths}, but {others} still fail {}.", words.describe_length(worst)))
 }

@@ -6,10 +6,10 @@ use ringside_change::outcome::{
     AssumedTime, EventOutcome, LineOutcome, RequestLevel, RequestOutcome, UntilRepaired,
 };
 use ringside_change::words::{
-    count_pods, describe_event, describe_until, explain_repair, pod_noun, spell_outage,
+    count_pods, describe_event, describe_one, describe_until, explain_repair, pod_noun, spell_outage,
 };
 use ringside_cluster::facts::{InstallMethod, Machines};
-use ringside_cluster::shape::ClusterShape;
+use ringside_cluster::shape::{ClusterShape, Strategy};
 use ringside_engine::base::text::{capitalize, join_sentences, spell_number};
 
 use crate::notes::SKIPPED_LINES;
@@ -17,6 +17,7 @@ use crate::survives::notes::describe_conditions;
 use crate::survives::words::{explain, explain_course};
 
 pub(super) const RETRIES_AT_GATEWAY: &str = "Some requests need a retry until Kubernetes notices the loss.";
+const ALL_ZONES_AT_ONCE: &str = "The chart replaces one ingester in every zone at once.";
 
 pub(super) struct EventWords {
     pub(super) event: Event,
@@ -70,12 +71,12 @@ impl EventWords {
             Event::Upgrade => "Upgrade Loki".into(),
             Event::Drain => "Start the drain".into(),
             Event::Crash { pods: 2 } => format!("Crash {}", self.count_pods(2)),
-            Event::Crash { .. } | Event::Death { .. } => format!("Crash {}", self.one_pod()),
+            Event::Crash { .. } | Event::Death { .. } => format!("Crash {}", describe_one(self.shape)),
             Event::NodeLoss => format!("Lose the {node} and its disk"),
             Event::NodeOutage => format!("Take the {node} down"),
             Event::ZoneOutage => "Take a zone down".into(),
             Event::FullDisk => "Fill the disk".into(),
-            Event::Hang { .. } => format!("Make {} hang", self.one_pod()),
+            Event::Hang { .. } => format!("Make {} hang", describe_one(self.shape)),
             Event::ObjectStoreOutage | Event::RingStoreOutage { .. } => "Take the store down".into(),
             Event::GatewayLoss => "Lose the gateway’s node".into(),
             Event::Reclaim { .. } | Event::Scale { .. } | Event::Cut { .. } | Event::BlockedGossip { .. } => {
@@ -203,14 +204,6 @@ impl EventWords {
         }
     }
 
-    fn one_pod(&self) -> String {
-        match pod_noun(self.shape) {
-            noun if self.shape.ingesters == 1 => format!("the {noun}"),
-            "ingester" => "an ingester".to_owned(),
-            noun => format!("a {noun}"),
-        }
-    }
-
     fn give_reason(&self) -> String {
         let Self { event, shape, outcome } = *self;
         let (noun, is_alone) = (pod_noun(shape), shape.ingesters == 1);
@@ -226,9 +219,7 @@ impl EventWords {
             Event::Upgrade if is_alone && outcome.unsimulated.is_none() => {
                 format!("No other {noun} can take over.")
             }
-            _ if is_rolled_out && shape.is_zone_aware && shape.restart_breaks_quorum() => {
-                "The chart replaces one ingester in every zone at once.".to_owned()
-            }
+            _ if self.restarts_all_zones_at_once() => ALL_ZONES_AT_ONCE.to_owned(),
             _ if is_rolled_out && is_calm && !shape.is_zone_aware => {
                 format!(
                     "The {} restart one at a time, and the other {others} are enough.",
@@ -290,13 +281,19 @@ impl EventWords {
         }
     }
 
+    /// Whether that is what breaks the quorum. Without a spare, a restart in a single zone breaks it too.
+    fn restarts_all_zones_at_once(&self) -> bool {
+        let shape = self.shape;
+        self.event == Event::Upgrade
+            && shape.platform.is_kubernetes()
+            && shape.is_zone_aware
+            && shape.strategy == Strategy::Rolling
+            && shape.restart_breaks_quorum()
+    }
+
     fn explain_loss_in_restart(&self) -> String {
         let Self { event, shape, outcome } = *self;
-        let order = if shape.is_zone_aware && shape.restart_breaks_quorum() && event == Event::Upgrade {
-            "The chart replaces one ingester in every zone at once."
-        } else {
-            ""
-        };
+        let order = if self.restarts_all_zones_at_once() { ALL_ZONES_AT_ONCE } else { "" };
         let cause = match outcome.rests_on {
             Some(time @ AssumedTime::Flush) => {
                 format!("Loki is killed before its last flush ends, {}.", time.describe(shape.flush_secs))

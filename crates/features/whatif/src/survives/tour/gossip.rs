@@ -4,7 +4,7 @@
 
 use std::time::Duration;
 
-use ringside_change::words::pod_noun;
+use ringside_change::words::{describe_any, pod_noun};
 use ringside_cluster::facts::OTHER_TARGETS;
 use ringside_draw::gossip::RingList;
 use ringside_draw::pods::unit::Unit;
@@ -116,10 +116,10 @@ impl Act<'_> {
 impl Tour {
     pub(super) fn add_gossip_chapter(&mut self, stage: &Stage) {
         let subject = &stage.subject;
-        let Some(pod) = &subject.last_ingester().filter(|_| subject.options.store == StoreKind::Memberlist)
-        else {
+        if subject.options.store != StoreKind::Memberlist {
             return;
-        };
+        }
+        let Some(pod) = &subject.last_ingester() else { return };
         let words = Words { subject, pod, possessive: self.possessive() };
         let new_act = |used_secs| Act {
             pod,
@@ -211,12 +211,6 @@ impl Words<'_> {
         if self.subject.shape.platform.is_kubernetes() { Unit::Pod } else { Unit::Container }
     }
 
-    /// Such as `A write pod`.
-    fn an_ingester(&self) -> String {
-        let noun = pod_noun(self.subject.shape);
-        capitalize(&format!("{} {noun}", if noun == "ingester" { "an" } else { "a" }))
-    }
-
     fn describe_heartbeat(&self) -> String {
         let Subject { shape, options, .. } = self.subject;
         let simulated =
@@ -248,7 +242,7 @@ impl Words<'_> {
             sight: Sight::State(DisplayedState::LEAVING),
             caption: format!(
                 "{} that shuts down is LEAVING. It gets no new lines, but it still answers queries.",
-                self.an_ingester()
+                capitalize(&describe_any(self.subject.shape))
             ),
             lines: format!("button: Restart {0}\ndo: restart {0}\n", self.pod),
         }
@@ -257,7 +251,7 @@ impl Words<'_> {
     fn joining(&self) -> Scene {
         let state = format!(
             "{} that starts is JOINING. It has picked its tokens, but gets no lines until it is ACTIVE.",
-            self.an_ingester()
+            capitalize(&describe_any(self.subject.shape))
         );
         let really = if self.subject.options.lifecycler.observe_period.0.is_zero() {
             format!(
@@ -281,7 +275,7 @@ impl Words<'_> {
             caption: format!(
                 "{} that crashes turns UNHEALTHY. It can’t tell the others, so its entry stays ACTIVE until its last \
                  heartbeat is {} old.",
-                self.an_ingester(),
+                capitalize(&describe_any(self.subject.shape)),
                 DurationStyle::Exact.format(self.subject.options.lifecycler.heartbeat_timeout.0)
             ),
             lines: format!("button: Crash {0}\nreset: yes\ndo: kill {0}\n", self.pod),

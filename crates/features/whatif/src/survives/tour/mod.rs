@@ -138,7 +138,7 @@ impl Tour {
 
 impl QueryTable {
     fn stage(&self, variant: usize) -> Option<Stage> {
-        Stage::new(&self.variants[variant].cluster).filter(|_| !self.is_broken())
+        if self.is_broken() { None } else { Stage::new(&self.variants[variant].cluster) }
     }
 
     /// The index of the variant for which a row's outcome is worst, and that outcome.

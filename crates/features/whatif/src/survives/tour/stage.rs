@@ -105,18 +105,16 @@ impl Play {
         }
     }
 
-    /// Makes the same event on another cluster stop at the same moments. No run may last longer than `max_secs`.
-    pub(super) fn align_with(&mut self, other: &mut Self, max_secs: u64) {
-        let fault_secs = self.script.fault_secs.max(other.script.fault_secs).min(max_secs);
-        let recovery_secs =
-            self.script.recovery_secs.max(other.script.recovery_secs).min(max_secs - fault_secs);
+    /// Plays `script`, the same event on another cluster, and makes both plays stop at the same moments. No run may last
+    /// longer than `max_secs`.
+    pub(super) fn align_with(&mut self, script: RowScript, max_secs: u64) -> Self {
+        let fault_secs = self.script.fault_secs.max(script.fault_secs).min(max_secs);
+        let recovery_secs = self.script.recovery_secs.max(script.recovery_secs).min(max_secs - fault_secs);
         let pause = match self.pause {
             Pause::InFault(secs) => Pause::InFault(secs.min(fault_secs)),
             Pause::InRecovery => Pause::InRecovery,
         };
-        for play in [self, other] {
-            (play.script.fault_secs, play.script.recovery_secs, play.pause) =
-                (fault_secs, recovery_secs, pause);
-        }
+        (self.script.fault_secs, self.script.recovery_secs, self.pause) = (fault_secs, recovery_secs, pause);
+        Self { script: RowScript { fault_secs, recovery_secs, ..script }, pause }
     }
 }

@@ -31,6 +31,12 @@ struct Change<'a> {
     gain: Gain,
 }
 
+/// Whether the tour has played the gaining event without the change.
+enum Before {
+    JustShown(Play),
+    NotShown,
+}
+
 impl<'a> Change<'a> {
     /// `None` if the event that gains most can't happen after the change.
     fn new(table: &QueryTable, best: &'a Recommendation) -> Option<Self> {
@@ -109,10 +115,8 @@ impl Tour {
         self.add_event(StepTopic::Onset(worst), &caption, "See the worst event", &play.write_onset());
         self.add_end(stage, worst, &play);
         match change {
-            Some(change) if gains_elsewhere => {
-                self.add_change(stage, &change, stage.play(change.before), true)
-            }
-            Some(change) => self.add_change(stage, &change, play, false),
+            Some(change) if gains_elsewhere => self.add_change(stage, &change, Before::NotShown),
+            Some(change) => self.add_change(stage, &change, Before::JustShown(play)),
             None => {}
         }
     }
@@ -137,14 +141,20 @@ impl Tour {
         );
     }
 
-    /// `earlier` is the gaining event without the change. Unless it `is_new`, the tour has just shown it.
-    fn add_change(&mut self, stage: &Stage, change: &Change<'_>, mut earlier: Play, is_new: bool) {
+    fn add_change(&mut self, stage: &Stage, change: &Change<'_>, shown: Before) {
         let &Change { best, before, after, gain, .. } = change;
+        let is_new = matches!(shown, Before::NotShown);
+        let mut earlier = match shown {
+            Before::JustShown(play) => play,
+            Before::NotShown => stage.play(before),
+        };
         let is_same = before.0 == after.0;
-        let mut retry = change.stage.play(after);
-        if is_same {
-            earlier.align_with(&mut retry, stage.subject.max_secs.min(change.stage.subject.max_secs));
-        }
+        let retry = if is_same {
+            let subject = &change.stage.subject;
+            earlier.align_with(subject.script(after), stage.subject.max_secs.min(subject.max_secs))
+        } else {
+            change.stage.play(after)
+        };
         let stops_early = gain.shows_at_onset(after.0);
         let write = if stops_early { Play::write_onset } else { Play::write_whole };
 

@@ -1,7 +1,7 @@
 //! Holds each step of a tour to the row that it plays.
 
 use ringside_change::event::Event;
-use ringside_change::outcome::{EventOutcome, LineOutcome};
+use ringside_change::outcome::{EventOutcome, LineOutcome, RequestLevel, RequestOutcome};
 use ringside_draw::sheet::{Content, Picture, Tone};
 use ringside_engine::base::query;
 use ringside_figure::block::{Draft, FigureBlock};
@@ -20,11 +20,17 @@ use crate::cluster::examples::EXAMPLES;
 use crate::cluster::reading::ClusterReading;
 use crate::compare::{COMPARE, comparison_document};
 use crate::survives::report::SurvivalReport;
+use crate::survives::table::QueryTable;
 
 const SIMPLE_SCALABLE: &str = include_str!("../../../../../../examples/simple-scalable/values.yaml");
 
 fn report_of(settings: &str) -> SurvivalReport {
     report_from(ClusterSource::Link, settings)
+}
+
+/// A table without rows.
+fn table_of(settings: &str) -> QueryTable {
+    QueryTable::new(&WhatIfQuery::from_link(&format!("survives.html?{settings}")).unwrap())
 }
 
 fn report_from(source: ClusterSource, settings: &str) -> SurvivalReport {
@@ -287,4 +293,92 @@ fn the_second_chapter_leaves_out_what_a_cluster_never_shows() {
     };
 
     assert_eq!(["", "&heartbeat_timeout=900", "&ring_store=consul"].map(count_steps), [6, 3, 0]);
+}
+
+#[test]
+fn a_rollout_that_outlasts_its_story_is_not_said_to_be_over() {
+    let write_upgrade = |ingester_count: usize| {
+        let mut table =
+            table_of(&format!("mode=simple-scalable&ingesters={ingester_count}&storage=object-store"));
+        table.add_row().unwrap();
+        Tour::of_row(&table, 0).unwrap().block
+    };
+    let [short, long] = [3, 40].map(write_upgrade);
+
+    assert!(short.contains("step: The upgrade is over.") && !short.contains("goes on"), "{short}");
+    assert!(long.contains("step: The upgrade goes on for longer than a story can show."), "{long}");
+    assert!(!long.contains("is over"), "{long}");
+    assert!(Draft::parse(&long).review(Ok(None)).errors.is_empty(), "{long}");
+}
+
+#[test]
+fn two_write_pods_are_both_healthy_and_not_all_two() {
+    let report =
+        report_of("mode=simple-scalable&ingesters=2&replication_factor=1&storage=object-store&gateway=1");
+    let row = Event::of_table(report.table.given().shape).iter().position(|it| *it == Event::GatewayLoss);
+    let outcome = report.table.outcomes(0)[row.unwrap()].unwrap();
+    let caption = report.table.stage(0).unwrap().words((Event::GatewayLoss, outcome)).describe_onset();
+
+    assert!(caption.contains("Both write pods are healthy, but you have no other gateway."), "{caption}");
+}
+
+#[test]
+fn a_shorter_outage_names_both_lengths_unless_they_read_alike() {
+    let report = report_of_values(SIMPLE_SCALABLE);
+    let best = report.table.recommend().unwrap().unwrap();
+    let stage = report.table.stage(0).unwrap();
+    let crash = |seconds: [u64; 2]| {
+        let [pushes, queries] = seconds.map(|failing_seconds| RequestOutcome {
+            level: RequestLevel::Fail,
+            failing_seconds,
+            until: None,
+        });
+        stage.words((Event::Crash { pods: 1 }, EventOutcome { pushes, queries, ..EventOutcome::default() }))
+    };
+
+    for (before, after, expected) in [
+        ([120, 120], [30, 30], "Requests fail for about 30 seconds instead of about 2 minutes."),
+        (
+            [90, 60],
+            [90, 40],
+            "Queries fail for about 40 seconds instead of about a minute, but pushes still fail for about 90 seconds.",
+        ),
+        (
+            [60, 90],
+            [40, 90],
+            "Pushes fail for about 40 seconds instead of about a minute, but queries still fail for about 90 seconds.",
+        ),
+        ([306, 306], [300, 300], "But requests fail for about 5 minutes."),
+    ] {
+        let [before, after] = [before, after].map(crash);
+        let caption = best.describe_gain(Gain::between(before.outcome, after.outcome), &before, &after);
+        assert!(caption.starts_with("Now the outage is shorter.") && caption.contains(expected), "{caption}");
+    }
+}
+
+#[test]
+fn an_upgrade_is_only_said_to_restart_all_zones_at_once_if_it_does() {
+    let blames_all_zones = |how: &str| {
+        let cluster =
+            "mode=distributed&ingesters=3&zones=3&replication_factor=1&storage=object-store&volumes=off";
+        let mut table = table_of(&format!("{cluster}&flush_on_shutdown=off&how={how}"));
+        table.add_row().unwrap();
+        let row = (Event::Upgrade, table.worst_in_row(0).unwrap().1);
+        table.stage(0).unwrap().words(row).describe_onset().contains("in every zone at once")
+    };
+
+    assert_eq!(
+        ["one-in-each-zone", "zone-after-zone", "one-at-a-time"].map(blames_all_zones),
+        [true, false, false]
+    );
+}
+
+#[test]
+fn a_setback_names_pushes_and_queries_if_their_outages_differ() {
+    let cluster =
+        "mode=distributed&ingesters=6&zones=3&replication_factor=1&storage=object-store&volumes=off";
+    let report = report_of(&format!("{cluster}&flush_on_shutdown=off&unready_pods=off&how=one-at-a-time"));
+    let setbacks = report.table.recommend().unwrap().unwrap().describe_setbacks();
+
+    assert!(setbacks.contains("pushes fail for about 3\u{202f}min more and all queries fail"), "{setbacks}");
 }
