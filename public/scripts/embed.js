@@ -48,6 +48,7 @@ const lines = ["caption", "hint", "goal"].filter((name) => figure.hasAttribute(n
 const fit = () => {
   const hasOwnHeight = ["table", "experiment"].includes(figure.dataset.kind);
   const { steps } = figure.dataset;
+  // These repeat the style sheet in ringside.js. A story can't be measured here, because it is stretched to the frame.
   const ofStory = (innerWidth < 600 ? 640 : 620) + (steps === "tall" ? 200 : 0);
   const usual = steps === undefined ? (figure.getAttribute("view") === "copies" ? 520 : Math.min(innerWidth, 560)) + 150 + 32 * lines : ofStory;
   tell({ height: Math.ceil(hasOwnHeight ? figure.offsetHeight : usual) });

@@ -24,7 +24,10 @@ impl Gossip {
     /// A heartbeat only gets its hops once the step `has_ended`, because they take a replay.
     pub(crate) fn new(figure: &Figure, heartbeat: Option<&str>, has_ended: bool) -> Self {
         let origin = heartbeat.and_then(|name| figure.simulation().pod(name));
-        let hops = origin.filter(|_| has_ended).map(|pod| figure.trace_hops(pod)).unwrap_or_default();
+        let hops = match origin {
+            Some(pod) if has_ended => figure.trace_hops(pod),
+            _ => Vec::new(),
+        };
         let origin = origin.map(|pod| pod.index);
         Self { picture: make_gossip_picture(figure.simulation(), origin), origin, hops }
     }

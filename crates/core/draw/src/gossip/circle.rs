@@ -28,7 +28,7 @@ pub(super) struct Circle<'a> {
     room: Rect,
     radius: f64,
     disc_radius: f64,
-    /// One for each group.
+    /// The name of each group.
     names: Vec<String>,
     /// The turns from one member to the next.
     spacing: f64,
@@ -137,9 +137,12 @@ impl<'a> Circle<'a> {
             first = last + 1;
         }
 
-        // Those near the top and the bottom make way.
+        // The labels near the top and the bottom make way.
         sort::by_key(&mut labels, |(rect, _)| (rect.center().y - center.y).abs() as u32);
-        let mut taken = Vec::from_iter(pill);
+        let mut taken = Vec::new();
+        if let Some(pill) = pill {
+            taken.push(pill);
+        }
         for (rect, name) in labels {
             let away = if rect.center().y > center.y + 1.0 { 2.0 } else { -2.0 };
             let shifted = |step: u8| {
@@ -159,7 +162,7 @@ impl<'a> Circle<'a> {
     /// With a `fill`, the disc has that one colour in place of its own and its rim.
     fn paint_member(&self, member: &Member, center: Point, fill: Option<Role>, scene: &mut Scene) {
         let radius = self.disc_radius;
-        let fill = fill.filter(|_| member.is_running);
+        let fill = if member.is_running { fill } else { None };
         scene.add_layer(fill.unwrap_or(Role::Surface), Style::Fill).disc(center, radius);
         let mut behind_label = fill.unwrap_or(Role::Surface);
         if !member.is_running {

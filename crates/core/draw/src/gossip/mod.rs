@@ -33,7 +33,7 @@ pub struct GossipPicture {
     pub unit: Unit,
     /// The ingesters come first.
     pub groups: Vec<MemberGroup>,
-    /// One for each separate ring, beginning with the one that most pods share.
+    /// A list for each separate ring, beginning with the ring that most pods share.
     pub lists: Vec<RingList>,
 }
 

@@ -77,7 +77,9 @@ impl Player {
                 "a line such as “step: One pod crashes”, because only a story can be presented",
             ));
         }
-        if let Some(key) = block.file_key().filter(|_| file.is_none()) {
+        if file.is_none()
+            && let Some(key) = block.file_key()
+        {
             let reason =
                 "The player can’t read your files. Describe the cluster with lines such as “ingesters”.";
             return Err(block.locate(BlockError::Value {

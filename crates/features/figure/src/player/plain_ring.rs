@@ -31,7 +31,7 @@ impl PlainRing {
     /// Returns the text alternative.
     pub(super) fn update(&mut self, figure: &Figure, has_ended: bool) -> String {
         let origin = self.parts.heartbeat.as_deref().and_then(|name| figure.simulation().pod(name));
-        if let Some(origin) = origin.filter(|_| has_ended) {
+        if has_ended && let Some(origin) = origin {
             self.hops = figure.trace_hops_between_ingesters(origin);
         }
         join_sentences([&*figure.text_alternative().join(" "), &figure.describe_hops(&self.hops)])

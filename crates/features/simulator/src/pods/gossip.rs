@@ -97,7 +97,7 @@ pub fn list_rings(simulation: &Simulation) -> Vec<RingList> {
         // A pod whose ring is still empty belongs to no island.
         [island] if island.pods.is_empty() => {
             let own = simulation.pods.iter().filter(|pod| !pod.foreign).map(|pod| pod.index);
-            Vec::from_iter(read_island(&own.collect::<Vec<_>>()))
+            if let Some(list) = read_island(&own.collect::<Vec<_>>()) { vec![list] } else { Vec::new() }
         }
         _ => islands.iter().filter_map(|island| read_island(&island.pods)).collect(),
     }

@@ -182,7 +182,7 @@ impl ClusterDiagram {
 
     /// Shows no messages until the next update.
     pub fn hide_traffic(&mut self) {
-        self.partitions.iter_mut().for_each(|partition| partition.messages.clear());
+        self.show_traffic(&[], self.flight_timing);
     }
 
     /// The ring as it was painted last. Of several, it is the one on whose side `pod` is.

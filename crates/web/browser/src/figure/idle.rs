@@ -37,8 +37,10 @@ impl FigureState {
 
     /// Follows a frame in which the ring has come to rest. Returns whether there is a loop.
     pub(super) fn start_loop(&mut self) -> bool {
-        let is_looping = self.is_looping();
-        let Some(idle) = self.idle.as_mut().filter(|_| is_looping) else { return false };
+        if !self.is_looping() {
+            return false;
+        }
+        let Some(idle) = &mut self.idle else { return false };
         idle.is_ring_painted = true;
         // Without this, the marks would flicker while the pointer moves.
         self.paint_marks();

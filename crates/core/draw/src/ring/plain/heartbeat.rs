@@ -55,8 +55,10 @@ impl PlainPainter<'_> {
     fn count_listeners(&self, spread: &Spread, scene: &mut Scene) {
         let arrived = spread.arrived().count();
         let count = format!("{} of {}", arrived + 1, self.ring.view.ingesters.len());
-        let last = spread.hops.last().filter(|_| spread.is_over());
-        let time = last.map(|hop| hop.describe_time()).unwrap_or_default();
+        let time = match spread.hops.last() {
+            Some(last) if spread.is_over() => last.describe_time(),
+            _ => String::new(),
+        };
 
         let lines = [
             TextLine::bold(&count, (self.layout.radius * 0.13).max(14.0), Role::Ink),

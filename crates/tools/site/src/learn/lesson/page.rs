@@ -35,7 +35,10 @@ impl Lesson {
                 }
             }
         };
-        let mut assets = Vec::from_iter(main_html.0.contains("<ringside-figure").then_some("ringside.js"));
+        let mut assets = Vec::new();
+        if main_html.0.contains("<ringside-figure") {
+            assets.push("ringside.js");
+        }
         assets.extend(["lesson.js", "copy.js"]);
         if main_html.0.contains("class=\"language-sh") {
             // `copy.js` rewrites a command that has the site's address, so the fields are added afterwards.

@@ -223,7 +223,7 @@ impl<'p> ShortPainter<'p> {
         }
     }
 
-    /// Those that take requests sit on their wire, and the rest beside the store.
+    /// The pods that take requests sit on their wire, and the rest beside the store.
     fn paint_other_pods(&mut self) {
         let areas = self.flow.pods.areas.iter().filter(|area| has_ingesters(area));
         let (ingesters, others): (Vec<_>, Vec<_>) =
