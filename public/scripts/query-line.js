@@ -34,8 +34,8 @@ field.addEventListener("paste", (event) => {
     // Laying out that much text would freeze the tab.
     event.preventDefault();
     showAnswer(text);
-  } else if (field.value === field.defaultValue) {
-    // A click leaves the cursor inside the example, but a paste is meant to replace it.
+  } else {
+    // A click leaves the cursor inside the old line, and a mix of two lines would get a wrong answer.
     field.select();
   }
 });

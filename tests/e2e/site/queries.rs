@@ -47,6 +47,12 @@ fn a_pasted_line_gets_its_answer_and_stays_out_of_the_address_and_the_storage() 
         page.wait_for_text(ANSWER, verdict);
     }
 
+    let paste_selects_all = "const field = document.querySelector('.query-line textarea');
+        field.setSelectionRange(9, 9);
+        field.dispatchEvent(new ClipboardEvent('paste', { clipboardData: new DataTransfer() }));
+        return field.selectionEnd - field.selectionStart === field.value.length";
+    assert_eq!(page.eval(paste_selects_all, &[]), true, "a second paste replaces the first");
+
     let paste_too_much = "const clipboardData = new DataTransfer();
         clipboardData.setData('text', 'x'.repeat(5e6));
         const event = new ClipboardEvent('paste', { clipboardData, cancelable: true });

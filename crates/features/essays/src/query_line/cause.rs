@@ -6,10 +6,12 @@ const MIN_SLOW_SECONDS: f64 = 0.5;
 const MIN_WAIT_SHARE: f64 = 0.2;
 /// Every query downloads chunks, so that wait has to be larger.
 const MIN_STORE_SHARE: f64 = 0.5;
+/// Recorded queries that only queued behind themselves had 0.3 or more, and those behind another had about 0.05.
+const MIN_BUSY_SHARE: f64 = 0.2;
 const MANY_SUBQUERIES: u64 = 50;
 const SMALL_SUBQUERY_BYTES: f64 = 1e6;
 const SMALL_CHUNK_BYTES: f64 = 1e5;
-const MANY_BYTES: f64 = 1e8;
+pub(super) const MANY_BYTES: f64 = 1e8;
 const BOLTDB_SHARDS_PER_SPLIT: u64 = 16;
 
 /// What each wait took of the workers' time, from 0 to 1. `None` if the line doesn't show it.
@@ -19,6 +21,8 @@ pub(super) struct Shares {
     pub ingesters: Option<f64>,
     pub index: Option<f64>,
     pub store: Option<f64>,
+    /// The time in which the workers ran this query, which includes all waits but the queue.
+    busy: Option<f64>,
 }
 
 impl Shares {
@@ -33,8 +37,15 @@ impl Shares {
         let waits = [queue.filter(|_| subqueries <= workers), ingesters, index, store];
         let total = (stats.seconds * at_once.min(workers)).max(waits.iter().flatten().sum());
 
-        let [queue, ingesters, index, store] = waits.map(|wait| Some(wait? / total.max(f64::MIN_POSITIVE)));
-        Self { queue, ingesters, index, store }
+        let share_of = |seconds: Option<f64>| Some(seconds? / total.max(f64::MIN_POSITIVE));
+        let busy = share_of(stats.subquery_seconds.zip(queue).map(|(all, queued)| all - queued));
+        let [queue, ingesters, index, store] = waits.map(share_of);
+        Self { queue, ingesters, index, store, busy }
+    }
+
+    /// The seconds of a long wait in the queue that has no share, because the query may have waited for itself.
+    pub(super) fn unexplained_queue(&self, stats: &QueryStats) -> Option<f64> {
+        stats.waits.queue.filter(|seconds| self.queue.is_none() && *seconds >= MIN_WAIT_SHARE * stats.seconds)
     }
 
     pub(super) fn rest(&self) -> f64 {
@@ -54,6 +65,8 @@ pub(super) enum Cause {
     Store,
     Index,
     Reading,
+    /// It read much and queued for long, and nothing shows that it kept the workers busy itself.
+    ReadingOrQueue,
     Unknown,
 }
 
@@ -86,10 +99,12 @@ impl Cause {
             }
         } else if is_large(shares.index) {
             Self::Index
-        } else if stats.bytes >= MANY_BYTES {
-            Self::Reading
-        } else {
+        } else if stats.bytes < MANY_BYTES {
             Self::Unknown
+        } else if shares.unexplained_queue(stats).is_some() && shares.busy < Some(MIN_BUSY_SHARE) {
+            Self::ReadingOrQueue
+        } else {
+            Self::Reading
         }
     }
 }

@@ -5,10 +5,10 @@ mod stats;
 #[cfg(test)]
 mod tests;
 
-use cause::{Cause, Shares};
+use cause::{Cause, MANY_BYTES, Shares};
 use maud::{Markup, html};
 use ringside_engine::base::text::{format_count, plural};
-use stats::{QueryStats, Unusable};
+use stats::{QueryStats, Slowest, Unusable};
 
 use crate::megabytes::format_megabytes;
 
@@ -19,15 +19,17 @@ pub const EXAMPLE_WORKERS: u32 = 12;
 
 /// The answer for pasted lines, as HTML for the page about slow queries. It quotes nothing from `pasted` but numbers.
 pub fn explain(pasted: &str, worker_count: u32) -> Markup {
-    let stats = match QueryStats::find_slowest(pasted) {
-        Ok(stats) => stats,
+    let slowest = match Slowest::find(pasted) {
+        Ok(slowest) => slowest,
         Err(reason) => return render_refusal(reason),
     };
+    let stats = slowest.stats;
     let shares = Shares::of(&stats, worker_count);
     let cause = Cause::of(&stats, &shares);
 
     let (verdict, advice) = describe(cause, &stats);
     html! {
+        @if slowest.query_count > 1 { (render_choice(&slowest)) }
         h3 { (verdict) }
         p { (advice) }
         p class="note" {
@@ -38,7 +40,27 @@ pub fn explain(pasted: &str, worker_count: u32) -> Markup {
                 ". The workers’ time went to:"
             }
         }
-        @if stats.counts.is_some() { (render_shares(&shares, cause)) }
+        @if stats.counts.is_some() { (render_shares(&stats, &shares, cause)) }
+        @if let Some(seconds) = shares.unexplained_queue(&stats).filter(|_| cause != Cause::Fast) {
+            p class="note" {
+                "Together, its subqueries spent " (format_seconds(seconds))
+                " in the queue, behind each other or behind other queries."
+            }
+        }
+    }
+}
+
+/// Says which of several queries the answer is about.
+fn render_choice(&Slowest { place, query_count, cut_off_count, .. }: &Slowest) -> Markup {
+    html! {
+        p class="note" {
+            "This answer is for query " (place) " of " (query_count)
+            @match cut_off_count {
+                0 => ", which is the slowest.",
+                1 => ". One line is cut off, and its query may have been slower.",
+                _ => { ". " (cut_off_count) " lines are cut off, and their queries may have been slower." }
+            }
+        }
     }
 }
 
@@ -109,6 +131,16 @@ fn describe(cause: Cause, stats: &QueryStats) -> (String, Markup) {
             &*format!("It had to read {}.", format_megabytes(stats.bytes / 1e6)),
             html! { a href="#reading" { "Add a label, or shorten the range" } "." },
         ),
+        Cause::ReadingOrQueue => (
+            &*format!(
+                "It had to read {}, or waited behind other queries.",
+                format_megabytes(stats.bytes / 1e6)
+            ),
+            html! {
+                "This line can’t tell the two apart. Check whether a big query ran at the same time. If none did, "
+                a href="#reading" { "add a label, or shorten the range" } "."
+            },
+        ),
         Cause::Unknown => (
             "This line doesn’t show the cause.",
             html! { "Check whether the read pods were short of CPU, or busy with other queries." },
@@ -118,13 +150,18 @@ fn describe(cause: Cause, stats: &QueryStats) -> (String, Markup) {
 }
 
 /// Leaves out the waits that the line doesn't have.
-fn render_shares(shares: &Shares, cause: Cause) -> Markup {
+fn render_shares(stats: &QueryStats, shares: &Shares, cause: Cause) -> Markup {
+    let rest = match cause {
+        Cause::ReadingOrQueue => "Reading, or the queue",
+        _ if stats.bytes >= MANY_BYTES => "Reading, and the rest",
+        _ => "Everything else",
+    };
     let rows = [
         ("Other queries", shares.queue, cause == Cause::Queue),
         ("Ingesters", shares.ingesters, cause == Cause::Ingesters),
         ("The index", shares.index, cause == Cause::Index),
         ("Downloads", shares.store, matches!(cause, Cause::Store | Cause::SmallChunks)),
-        ("Reading, and the rest", Some(shares.rest()), cause == Cause::Reading),
+        (rest, Some(shares.rest()), matches!(cause, Cause::Reading | Cause::ReadingOrQueue)),
     ];
     html! {
         dl {

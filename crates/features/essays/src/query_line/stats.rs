@@ -21,12 +21,13 @@ const COMPANIONS: [(&str, &str); 4] = [
     ("splits", "component"),
 ];
 /// The fields that a verdict rests on.
-const NUMBERS: [&str; 10] = [
+const NUMBERS: [&str; 11] = [
     "cache_chunk_req",
     "chunk_refs_fetch_time",
     "duration",
     "ingester_recv_wait_time",
     "ingester_requests",
+    "querier_exec_time",
     "queue_time",
     "shards",
     "splits",
@@ -79,10 +80,23 @@ pub(super) struct QueryStats {
     pub is_sequential: bool,
     pub asks_ingesters: bool,
     pub waits: Waits,
+    /// The seconds that all subqueries together took, including their time in the queue.
+    pub subquery_seconds: Option<f64>,
 }
 
-impl QueryStats {
-    pub(super) fn find_slowest(pasted: &str) -> Result<Self, Unusable> {
+/// The slowest query in pasted text, and where it stands among the others.
+#[derive(Debug, Clone, Copy, PartialEq)]
+pub(super) struct Slowest {
+    pub stats: QueryStats,
+    /// Counted from 1, among all `query_count` queries.
+    pub place: usize,
+    /// Includes the queries whose lines are cut off.
+    pub query_count: usize,
+    pub cut_off_count: usize,
+}
+
+impl Slowest {
+    pub(super) fn find(pasted: &str) -> Result<Self, Unusable> {
         if pasted.len() > MAX_PASTED_BYTES {
             return Err(Unusable::TooLong);
         }
@@ -91,17 +105,20 @@ impl QueryStats {
         let lines = compacted.as_deref().unwrap_or(pasted).lines().filter(|line| !line.trim().is_empty());
         let lines: Vec<_> = lines.map(|line| Fields::parse(line, MAX_WRAPPERS)).collect();
 
-        let mut slowest = Err(Unusable::Empty);
-        for entry in lines.chunk_by(|_, next| !next.begins_entry()) {
-            slowest = match (slowest, Self::read_entry(entry)) {
-                (Ok(known), Ok(stats)) => Ok(Self::slower_of(known, stats)),
-                (Ok(stats), Err(_)) | (Err(_), Ok(stats)) => Ok(stats),
-                (Err(known), Err(reason)) => Err(reason.max(known)),
-            };
-        }
-        slowest
+        let entries: Vec<_> =
+            lines.chunk_by(|_, next| !next.begins_entry()).map(QueryStats::read_entry).collect();
+        let queries = || entries.iter().filter(|entry| matches!(entry, Ok(_) | Err(Unusable::CutOff)));
+        let whole = queries().zip(1..).filter_map(|(entry, place)| Some((entry.ok()?, place)));
+        let slowest = whole.reduce(|known, next| if next.0.seconds > known.0.seconds { next } else { known });
+        let Some((stats, place)) = slowest else {
+            return Err(entries.iter().filter_map(|entry| entry.err()).max().unwrap_or(Unusable::Empty));
+        };
+        let cut_off_count = queries().filter(|entry| entry.is_err()).count();
+        Ok(Self { stats, place, query_count: queries().count(), cut_off_count })
     }
+}
 
+impl QueryStats {
     /// A terminal may have wrapped the entry. One of its lines can then look whole, although it lacks some waits.
     fn read_entry(lines: &[Fields<'_>]) -> Result<Self, Unusable> {
         let mut parts =
@@ -112,10 +129,6 @@ impl QueryStats {
         }
     }
 
-    fn slower_of(first: Self, second: Self) -> Self {
-        if second.seconds > first.seconds { second } else { first }
-    }
-
     fn read(fields: &Fields<'_>) -> Result<Self, Unusable> {
         if !fields.is_of_query() {
             return Err(Unusable::OtherText);
@@ -124,9 +137,7 @@ impl QueryStats {
         if fields.values("component").next() == Some("querier") {
             return Err(Unusable::Subquery);
         }
-        if !fields.has("range_type")
-            || COMPANIONS.iter().any(|(one, other)| fields.has(one) && !fields.has(other))
-        {
+        if fields.is_cut_off() {
             return Err(Unusable::CutOff);
         }
 
@@ -146,6 +157,7 @@ impl QueryStats {
                 index: seconds("chunk_refs_fetch_time")?,
                 store: seconds("store_chunks_download_time")?,
             },
+            subquery_seconds: seconds("querier_exec_time")?,
         })
     }
 }
@@ -203,6 +215,14 @@ impl<'l> Fields<'l> {
                     || self.values("caller").any(|caller| caller.starts_with("metrics.go"))
             }
         }
+    }
+
+    fn is_cut_off(&self) -> bool {
+        // Every version that names its component also counts the subqueries, under one of two names.
+        let lacks_counts = self.has("component") && !self.has("splits") && !self.has("subqueries");
+        lacks_counts
+            || !self.has("range_type")
+            || COMPANIONS.iter().any(|(one, other)| self.has(one) && !self.has(other))
     }
 
     /// A value that can't be parsed has lost its end.
