@@ -1,9 +1,9 @@
-// Remembers in this browser which lessons and tours were followed to the end, and marks the links to them.
+// Remembers in this browser which lessons and tours were followed to the end.
 
 const KEY = "ringside-read";
 
 /** @returns {string[]} */
-const readLessons = () => {
+export const readLessons = () => {
   try {
     return [...JSON.parse(localStorage.getItem(KEY) ?? "[]")];
   } catch {
@@ -20,10 +20,15 @@ export const markFinished = (name) => {
   }
 };
 
-for (const name of readLessons().map(CSS.escape)) document.querySelector(`a[data-lesson="${name}"], a[data-tour="${name}"]`)?.classList.add("read");
-
 const lesson = document.querySelector("main")?.dataset.lesson;
-const lastStep = [...document.querySelectorAll(".lesson-step")].at(-1);
-if (lesson && lastStep) {
-  new IntersectionObserver((changes) => changes.some((change) => change.isIntersecting) && markFinished(lesson)).observe(lastStep);
+if (lesson) {
+  const steps = [...document.querySelectorAll(".lesson-step")];
+  const unseen = new Set(steps);
+  const observer = new IntersectionObserver((changes) => {
+    for (const change of changes) if (change.isIntersecting) unseen.delete(change.target);
+    // After a link to a section, reaching the last step isn't enough.
+    if (steps.slice(location.hash ? 0 : -1).every((step) => !unseen.has(step))) markFinished(lesson);
+  });
+  for (const step of steps) observer.observe(step);
+  document.querySelector(".next-part .primary")?.addEventListener("click", () => markFinished(lesson));
 }

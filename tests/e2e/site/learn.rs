@@ -45,7 +45,7 @@ fn an_old_address_opens_the_new_place_of_its_section() {
 }
 
 #[test]
-fn the_main_button_of_each_page_leads_through_the_six_parts() {
+fn the_main_buttons_lead_through_the_six_parts_and_a_new_browser_shows_each_as_read() {
     let site = Site::start();
     let page = Page::open(&site.address, Screen::DESKTOP);
     page.click(".home-tour .primary");
@@ -79,6 +79,71 @@ fn the_main_button_of_each_page_leads_through_the_six_parts() {
 
     page.navigate("learn/index.html");
     page.wait_until("both tours are ticked", |page| page.count("a.read[data-tour]") == 2);
+
+    // The driver deletes a browser's profile when it ends, so another browser gets what a restart would keep.
+    let stored = page.eval("return { ...localStorage }", &[]);
+    let restarted = Page::open(&site.address, Screen::DESKTOP);
+    restarted.eval("Object.assign(localStorage, arguments[0])", &[stored]);
+    restarted.navigate("learn/index.html");
+    restarted.wait_until("every part is ticked", |page| page.count(".path .read") == 6);
+    restarted.wait_for_text(".path-finished:not([hidden])", "You have finished all six parts.");
+    assert_eq!(restarted.count(".path .primary"), 0);
+    assert_no_violation(&restarted, "the finished path");
+}
+
+#[test]
+fn the_main_button_of_learn_moves_to_the_first_unread_part() {
+    let site = Site::start();
+    let page = open_lesson(&site.address, "index", Screen::DESKTOP);
+    page.wait_for_text("[data-tour=tour] .primary", "Start here");
+
+    // This is how a page that the Back button restores finds the storage.
+    let come_back = "localStorage.setItem(arguments[0], arguments[1]);
+        dispatchEvent(new PageTransitionEvent('pageshow', { persisted: true }))";
+    let essays = r#"["tour", "who-keeps-my-logs", "how-gossip-spreads", "what-can-i-lose"]"#;
+    for (key, stored, next) in [
+        ("ringside-read", r#"["tour", "how-gossip-spreads"]"#, "[data-lesson=who-keeps-my-logs]"),
+        ("ringside-read", essays, "[data-drill]"),
+        (
+            "ringside-drills",
+            include_str!("../../stored/688dd13/drill-progress.txt"),
+            "[data-tour=your-cluster]",
+        ),
+    ] {
+        page.eval(come_back, &[json!(key), json!(stored)]);
+        page.wait_for_text(&format!("{next} .primary"), "Continue");
+    }
+    assert_eq!(page.count(".path .primary, .path-finished:not([hidden])"), 1);
+    page.assert_console_is_clean();
+}
+
+#[test]
+fn a_link_to_the_end_of_an_essay_does_not_mark_it_as_read() {
+    let site = Site::start();
+    let page = open_lesson(&site.address, "why-is-my-query-slow", Screen::DESKTOP);
+    page.wait_for_explainer("#reading");
+    let is_read_after_two_frames =
+        "return new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)))
+        .then(() => (localStorage.getItem('ringside-read') ?? '').includes('slow'))";
+
+    page.click("main > header a[href='#errors']:not(nav *)");
+    assert_eq!(page.eval(is_read_after_two_frames, &[]), false);
+
+    for step in ["yours", "ingesters", "workers", "reading"] {
+        scroll_to_step(&page, step);
+        page.eval(is_read_after_two_frames, &[]);
+    }
+    page.wait_until("every step was seen", |page| page.eval(is_read_after_two_frames, &[]) == true);
+}
+
+#[test]
+fn the_table_of_failing_streams_does_not_widen_a_phones_page() {
+    let site = Site::start();
+    let page = open_lesson(&site.address, "who-keeps-my-logs", Screen::PHONE);
+    let script =
+        "document.querySelector('.losses-table').open = true; return document.documentElement.scrollWidth";
+
+    assert_eq!(page.eval(script, &[]), Screen::PHONE.width);
 }
 
 #[test]

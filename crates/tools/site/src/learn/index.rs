@@ -45,7 +45,7 @@ pub(super) fn render_page(layout: &PageLayout, lessons: &[Lesson]) -> String {
         file: "index.html",
         title: "How the hash ring of Loki works",
         description: "A tour, three essays with clusters that you can break, a drill, and a tour of your own cluster. Or go straight to the page that fixes your problem.",
-        assets: &["lists.css", "progress.js"],
+        assets: &["lists.css", "learn-page.js"],
     };
     layout.render_page(&head, &main_html)
 }
@@ -56,10 +56,11 @@ fn render_path() -> Markup {
         section id="understand" {
             h2 { "Understand" }
             p { "Each part leads to the next. Together, they take about " (minutes) " minutes." }
+            p class="path-finished" hidden { "You have finished all six parts." }
             ol class="path" {
                 @for (index, part) in PATH.iter().enumerate() {
                     li {
-                        a class="card" href=(part.address()) data-lesson=[part.lesson()] data-tour=[part.tour()] {
+                        a class="card" href=(part.address()) data-lesson=[part.lesson()] data-tour=[part.tour()] data-drill[part.is_drill()] {
                             (part.picture)
                             span { strong { (part.title) } " " (part.summary) }
                             span class="length" {

@@ -99,6 +99,10 @@ impl Part {
         }
     }
 
+    pub(super) const fn is_drill(&self) -> bool {
+        matches!(self.target, Target::Drill)
+    }
+
     /// The name under which `player-page.js` remembers that a tour was finished.
     pub(super) const fn tour(&self) -> Option<&'static str> {
         match self.target {
