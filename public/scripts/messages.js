@@ -4,7 +4,7 @@ import { all, one } from "./dom.js";
 
 const field = one(document, "#message-filter", HTMLInputElement);
 const status = one(document, "#filter-status", HTMLElement);
-const rows = all(document, ".filtered", HTMLElement).map((row) => ({ row, text: (row.querySelector("code")?.textContent ?? "").toLowerCase() }));
+const rows = all(document, ".filtered", HTMLElement).map((row) => ({ row, text: `${row.querySelector("code")?.textContent} ${row.querySelector(".response")?.textContent ?? ""}`.toLowerCase() }));
 
 field.addEventListener("input", () => {
   const words = field.value.toLowerCase().split(/\s+/).filter(Boolean);

@@ -4,7 +4,7 @@ import { stem, synonymsOf, toTerms } from "./terms.js";
 
 /** @typedef {[title: string, address: string, subtitle: string, text: string, kind: string, keywords: string]} IndexItem */
 /** @typedef {{ title: string, address: string, subtitle: string, text: string, kind: string, fields: string[][] }} Entry */
-/** @typedef {{ size: number, postings: Map<string, Map<Entry, number>> }} Index For each term, its weighted count in each entry. */
+/** @typedef {{ entries: Entry[], postings: Map<string, Map<Entry, number>> }} Index For each term, its weighted count in each entry. */
 /** @typedef {Entry & { excerpt: string, isMatch: (word: string) => boolean }} Result */
 
 const MAX_RESULTS = 8;
@@ -51,7 +51,7 @@ export const buildIndex = (items) => {
       }
     }
   });
-  return { size: entries.length, postings };
+  return { entries, postings };
 };
 
 /**
@@ -89,14 +89,14 @@ const guessesFor = ({ postings }, typed) => {
  * @param {string} typed
  * @param {string[]} guesses
  */
-const scoreTerm = ({ size, postings }, typed, guesses) => {
+const scoreTerm = ({ entries, postings }, typed, guesses) => {
   /** @type {Map<Entry, number>} */
   const scores = new Map();
   for (const term of [typed, ...guesses]) {
     const counts = postings.get(term) ?? new Map();
     // A rare synonym of a common word says no more than that word.
     const entryCount = Math.max(counts.size, postings.get(typed)?.size ?? 0);
-    const weight = Math.log((size + 1) / (entryCount + 0.5)) * (term === typed ? 1 : GUESS_WEIGHT);
+    const weight = Math.log((entries.length + 1) / (entryCount + 0.5)) * (term === typed ? 1 : GUESS_WEIGHT);
     for (const [entry, count] of counts) scores.set(entry, Math.max(scores.get(entry) ?? 0, (weight * count) / (count + SATURATION)));
   }
   return scores;
@@ -146,6 +146,8 @@ export const rank = (index, text) => {
     if (!index.postings.has(term)) guesses.forEach((guess) => matches.add(guess));
     for (const [entry, score] of scoreTerm(index, term, guesses)) scores.set(entry, (scores.get(entry) ?? 0) + score * (isPair ? PAIR_WEIGHT : 1));
   }
+  // The name of a section, such as "What if", may consist of stop words.
+  if (terms.length === 0) for (const entry of index.entries) if (entry.kind.toLowerCase() === text.trim().toLowerCase()) scores.set(entry, 1);
   for (const [entry, score] of scores) scores.set(entry, score * (KIND_WEIGHTS[entry.kind] ?? 1) * (quotes(terms, entry) ? QUOTE_WEIGHT : 1));
 
   const found = [...scores].sort((a, b) => b[1] - a[1]);

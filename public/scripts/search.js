@@ -114,6 +114,7 @@ addEventListener("site-search", async (event) => {
   const match = exact ?? (results.hasChildNodes() && found[0]);
   if (match) return location.assign(new URL(match.address, LEARN));
   results.replaceChildren(...found.map(renderResult));
-  status.textContent = found.length > 0 ? "" : "Nothing found. Try other words, or paste whole lines from your log.";
+  const failure = find ? "Nothing found. Try other words," : "The search didn’t load. Try again,";
+  status.textContent = found.length > 0 ? "" : `${failure} or paste whole lines from your log.`;
   results.querySelector("a")?.focus();
 });

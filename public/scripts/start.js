@@ -164,6 +164,8 @@
   const LABELS = /^\{\s*[a-z_]\w*\s*=[^\n]*$/i;
   // What only a log, a configuration, a ring or an address has. Anything else is words to search for.
   const EVIDENCE = /\n|\w=\S|[{}]|\d:\d\d:\d\d|^[\w.]+: \S+$|^\S*(:\d|:\/\/|\w\.\w|localhost|\/ring)\S*$/;
+  // An essay explains these lines, which say nothing about the ring.
+  const QUERY_STATS = /metrics\.go.*query_type|^\s*(metrics\.go)?$/;
   const MAX_ERROR_LENGTH = 2000;
   const REASON = /\serr(or)?=("(\\.|[^"\\])*"|.*)$/;
   /** One error may be wrapped, repeated, or followed by its reason. */
@@ -231,6 +233,9 @@
       const results = element("home-results");
       status.textContent = element("home-refused").textContent = "";
       if (LABELS.test(text)) return trace(text, status);
+      if (text && text.split("\n").every((line) => QUERY_STATS.test(line))) {
+        return dispatchEvent(new CustomEvent("site-search", { detail: { text: "metrics.go query stats", results, status } }));
+      }
       const message = text.length > MAX_ERROR_LENGTH ? text : messageOf(text);
       if (!message || EVIDENCE.test(message)) return diagnose(status);
       const ifUnknown = EVIDENCE.test(text) && (() => diagnose(status));

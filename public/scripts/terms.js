@@ -85,6 +85,9 @@ const SPELLED = /\b[a-z](-[a-z]\b){2,}/g;
 /** A digit in an address, a version or a pod's name, where it counts nothing. */
 const INNER_DIGIT = /(?<=\w[.-])\d\b|\b\d(?=\.\d)/g;
 
+/** The ending of a source file, as in metrics.go, which isn't the verb. */
+const GO_ENDING = /(?<=\w)\.go\b/g;
+
 /** The many ways to say that something doesn't happen. */
 const NEGATION = /\b([a-z]+n['’]t|cannot|cant|wont|dont|doesnt|unable)\b/g;
 /** @type {Record<string, string>} */
@@ -96,6 +99,7 @@ const ABBREVIATIONS = {
   "key value": "kv",
   "persistent volume": "pvc",
   "disruption budget": "pdb",
+  "loki 4": "v4",
 };
 const LONG_FORM = new RegExp(`\\b(${Object.keys(ABBREVIATIONS).join("|").replaceAll(" ", "[ -]")})s?\\b`, "g");
 
@@ -110,6 +114,7 @@ export const toTerms = (text) =>
     .replace(LONG_FORM, (whole, phrase) => `${whole} ${ABBREVIATIONS[phrase.replaceAll("-", " ")]}`)
     .replace(SPELLED, (letters) => `${letters.replaceAll("-", "_")} ${letters.replaceAll("-", "")}`)
     .replace(INNER_DIGIT, " ")
+    .replace(GO_ENDING, "_go")
     .split(/[^\p{L}\p{N}_]+/u)
     .flatMap((word) => (word.includes("_") ? [word, ...word.split("_")] : word))
     .filter((word) => (word.length > 1 || /\d/.test(word)) && !STOP_WORDS.has(word))

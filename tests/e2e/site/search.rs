@@ -7,7 +7,7 @@ use crate::page::{Page, Screen};
 use crate::server::{Site, serve_as_static_host};
 
 /// What people type, and the end of the address that must come first.
-const SEARCHES: [(&str, &str); 36] = [
+const SEARCHES: [(&str, &str); 41] = [
     ("too many unhealthy", "too-many-unhealthy-instances-in-the-ring.html"),
     ("to many unhelthy instances", "too-many-unhealthy-instances-in-the-ring.html"),
     ("empty ring", "errors/empty-ring.html"),
@@ -47,6 +47,11 @@ const SEARCHES: [(&str, &str); 36] = [
     ("RF-REPLICAS", "manual/rules.html#rf-replicas"),
     ("exit status", "manual/command-line.html#exit-statuses"),
     ("LokiRingSplit", "alerts.html#split"),
+    ("loki 4", "manual/simple-scalable.html"),
+    ("Loki 4 upgrade", "manual/simple-scalable.html"),
+    ("tour", "tour/index.html"),
+    ("what if", "whatif/index.html"),
+    ("metrics.go", "why-is-my-query-slow.html#yours"),
 ];
 
 #[test]
@@ -158,6 +163,18 @@ fn the_home_field_searches_for_words_and_traces_labels() {
 }
 
 #[test]
+fn the_home_field_leads_from_the_line_of_a_query_to_the_essay_that_explains_it() {
+    let site = Site::start();
+    let page = Page::open(&site.address, Screen::DESKTOP);
+    for text in ["level=info caller=metrics.go:285 latency=slow query_type=filter duration=12s", "metrics.go"]
+    {
+        page.fill("#home-paste", text);
+        page.click("#home-check");
+        page.wait_for_text("#home-results a:first-child[href$='slow.html#yours']", "time go?");
+    }
+}
+
+#[test]
 fn an_old_link_opens_its_message_and_the_filter_narrows_the_list() {
     let site = Site::start();
     let page = Page::open(&format!("{}learn/messages.html#b24", site.address), Screen::DESKTOP);
@@ -169,4 +186,8 @@ fn an_old_link_opens_its_message_and_the_filter_narrows_the_list() {
     page.wait_until("the message is open", |_| visible_count("#b24") == 1);
     page.fill("#message-filter", "packet digest mismatch");
     page.wait_until("one message is left", |_| visible_count(".filtered") == 1);
+    for (text, entry) in [("time range exceeds", "#h87"), ("429", "#h86")] {
+        page.fill("#message-filter", text);
+        page.wait_until(text, |_| visible_count(&format!(".filtered:has({entry})")) == 1);
+    }
 }

@@ -5,7 +5,7 @@ use ringside_doctor::logs::catalogue::{Catalogue, CatalogueEntry, LIMITS_ENTRY};
 use ringside_engine::base::text::join_sentences;
 use serde_json::json;
 
-use super::prose::{inline, message_text, paragraphs, rating_badge};
+use super::prose::{inline, message_text, paragraphs, pattern_text, rating_badge};
 use super::{ErrorPage, address_of};
 use crate::learn::page_layout::{PageHead, PageLayout};
 
@@ -82,6 +82,7 @@ fn entry_details(entry: &CatalogueEntry) -> Markup {
             // With the anchor inside, browsers open the entry when a link leads to it.
             div id=(entry.id.to_lowercase()) {
                 p { strong { (inline(entry.title.trim_end_matches('.'))) ". " } (inline(&entry.why)) }
+                (render_response(entry))
                 @for (heading, text) in [("Check", &entry.check), ("Fix", &fix)] {
                     @if !text.is_empty() { h3 { (heading) } (paragraphs(text)) }
                 }
@@ -99,6 +100,22 @@ fn entry_details(entry: &CatalogueEntry) -> Markup {
                 } @else if let Some(scenario) = &entry.scenario {
                     p { a href={ "../#/simulate?scenario=" (scenario) } { "Open in Simulate" } }
                 }
+            }
+        }
+    }
+}
+
+/// A client shows only a status and a message, so the filter has to find the entry by each of them.
+fn render_response(entry: &CatalogueEntry) -> Markup {
+    html! {
+        @if let Some((_, status)) = entry.level.split_once("HTTP ") {
+            p class="note response" {
+                "Clients usually get HTTP " (status) "."
+                @for (index, pattern) in entry.patterns.iter().skip(1).enumerate() {
+                    @if index == 0 { " The message can also be " } @else { ", " }
+                    code { (pattern_text(pattern)) }
+                }
+                @if entry.patterns.len() > 1 { "." }
             }
         }
     }
@@ -127,6 +144,14 @@ mod tests {
         for entry in &Catalogue::embedded().entries {
             assert!(page.contains(&format!(" id=\"{}\"", entry.id.to_lowercase())), "{}", entry.id);
         }
+    }
+
+    #[test]
+    fn an_error_that_clients_get_lists_its_status_and_its_other_messages() {
+        let catalogue = Catalogue::embedded();
+        let html = entry_details(&catalogue.entries[catalogue.index_of("H87").unwrap()]).0;
+
+        assert!(html.contains("HTTP 400 or 422") && html.contains("time range exceeds the limit"), "{html}");
     }
 
     #[test]

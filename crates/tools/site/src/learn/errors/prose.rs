@@ -63,7 +63,11 @@ fn is_code(word: &str) -> bool {
 
 /// An entry's first pattern as Loki prints it, with an ellipsis for each part that varies.
 pub(in crate::learn) fn message_text(entry: &CatalogueEntry) -> String {
-    let pattern = entry.patterns[0].trim_start_matches('^').trim_end_matches('$');
+    pattern_text(&entry.patterns[0])
+}
+
+pub(super) fn pattern_text(pattern: &str) -> String {
+    let pattern = pattern.trim_start_matches('^').trim_end_matches('$');
     let mut parts = pattern.split('{');
     let start = parts.next().unwrap_or_default().to_owned();
     parts.fold(start, |text, part| format!("{text}…{}", part.split_once('}').map_or(part, |(_, rest)| rest)))

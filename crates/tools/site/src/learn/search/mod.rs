@@ -71,9 +71,10 @@ pub(super) fn build_index<'f>(
         items.push(item(kind, [&message_text(entry), &address, &entry.title, &describe_message(entry)]));
     }
 
-    // The web UI has no text until it runs.
-    let [.., drill, _] = &PATH;
+    // The tour and the web UI have no text until they run.
+    let [tour, .., drill, _] = &PATH;
     items.extend([
+        item("Page", [tour.title, &tour.address(), "", tour.summary]),
         item("Page", ["Drills", &drill.address(), "", "Practice on-call incidents, alone or with your team."]),
         item("Page", ["Simulate", "../#/simulate", "", "Break a cluster in the simulator."]),
         item("Page", ["My cluster", "../#/cluster", "", "Check a log, a configuration or a ring."]),
