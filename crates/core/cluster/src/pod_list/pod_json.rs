@@ -43,6 +43,8 @@ struct KubePod {
     /// Of an event.
     involved_object: KubeMetadata,
     /// Of an event.
+    reason: String,
+    /// Of an event.
     message: String,
 }
 
@@ -158,11 +160,6 @@ pub(super) fn parse(text: &str) -> Option<PodList> {
 fn read_surroundings(items: &[KubePod]) -> PodList {
     let sets = items.iter().filter(|object| object.kind == "StatefulSet");
     let stops = items.iter().filter(|event| event.message.starts_with("Stopping container "));
-    let deleted_pod = |event: &KubePod| {
-        let (name, _) = event.message.split_once("delete Pod ")?.1.split_once(" in StatefulSet ")?;
-        let at = event.last_timestamp.as_ref().and_then(|time| WallTime::parse_rfc3339(time).ok());
-        is_valid_pod_name(name).then(|| (name.to_owned(), at))
-    };
     let last_exit = |pod: &KubePod| {
         let states = pod.status.container_statuses.iter().filter_map(|it| it.last_state.terminated.as_ref());
         let times = states.filter_map(|state| WallTime::parse_rfc3339(state.finished_at.as_ref()?).ok());
@@ -196,6 +193,16 @@ fn missing_pods(pods: &[KubePod], others: &[KubePod]) -> Vec<ListedPod> {
         }));
     }
     missing
+}
+
+/// The pod and the time, if this is the event of a StatefulSet that has deleted it.
+fn deleted_pod(event: &KubePod) -> Option<(String, Option<WallTime>)> {
+    // Newer controllers begin the message with a capital letter.
+    let message = event.message.to_ascii_lowercase();
+    let (name, _) = message.split_once("delete pod ")?.1.split_once(" in statefulset ")?;
+    let at = event.last_timestamp.as_ref().and_then(|time| WallTime::parse_rfc3339(time).ok());
+    (matches!(&*event.reason, "" | "SuccessfulDelete") && is_valid_pod_name(name))
+        .then(|| (name.to_owned(), at))
 }
 
 /// The pod and the container, if this is the event of a failed liveness probe.
@@ -300,5 +307,18 @@ mod tests {
             parse(&format!("$ kubectl get pod loki-0 -o json\n{}\n$ ", pod_json(""))).unwrap().pods.len(),
             1
         );
+    }
+
+    #[test]
+    fn a_deleted_pod_is_found_in_the_wording_of_any_controller() {
+        let find = |reason: &str, verb: &str| {
+            let message = format!("{verb} Pod loki-write-3 in StatefulSet loki-write");
+            deleted_pod(&KubePod { reason: reason.to_owned(), message, ..KubePod::default() })
+                .map(|(name, _)| name)
+        };
+
+        assert_eq!(find("SuccessfulDelete", "delete").as_deref(), Some("loki-write-3"));
+        assert_eq!(find("SuccessfulDelete", "Delete").as_deref(), Some("loki-write-3"));
+        assert_eq!(find("FailedDelete", "Delete"), None);
     }
 }
