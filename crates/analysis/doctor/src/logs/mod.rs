@@ -22,6 +22,7 @@ mod timestamp;
 pub use analysis::ObservedLine;
 pub(super) use analysis::process::strip_random_suffix;
 pub use analysis::rating::LineVerdicts;
+pub(super) use catalogue::message::is_about_requests_to_loki;
 pub(super) use cause::CauseKind;
 pub(super) use cause::symptoms::{Share, share_in};
 pub use decoder::LogAnalyzer;

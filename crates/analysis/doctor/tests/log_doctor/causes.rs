@@ -409,6 +409,10 @@ fn a_pod_suspected_while_still_logging_needs_a_longer_silence_to_count_as_killed
 fn an_outage_does_not_begin_with_one_that_ended_an_hour_before() {
     let error = "at least 2 live replicas required, could only find 1";
     let seconds = (0..60).step_by(5).chain((3_600..3_660).step_by(5));
-    let report = analyze_lines(&seconds.map(|second| failed_push_line(second, error)).collect::<Vec<_>>());
+    let mut lines: Vec<_> = seconds.map(|second| failed_push_line(second, error)).collect();
+    assert_eq!(analyze_lines(&lines).incidents[0].consequence, "pushes have failed since 10:00:00");
+
+    lines.insert(12, format!("level=info {} msg=\"uploading tables\"", ts_field(1_800)));
+    let report = analyze_lines(&lines);
     assert_eq!(report.incidents[0].consequence, "pushes have failed since 11:00:00");
 }

@@ -236,10 +236,11 @@ fn a_failure_to_notify_the_frontend_is_harmless_only_while_queries_work() {
             ),
         )
     };
-    assert_needs_action(
-        &(query_line(500) + &notify_error_line),
-        "H44",
-        &["192.0.2.20:9096", "frontend.address"],
+    // A subquery that is cancelled because its query has enough lines is also logged with status 500.
+    let report = analyze_log(&(query_line(500) + &notify_error_line));
+    assert_report(&report, Urgency::Look, "H44", &["192.0.2.20:9096"]);
+    assert!(
+        report.incidents[0].fix.contains("frontend.address") && report.incidents[0].consequence.is_empty()
     );
     assert_needs_no_action(&(query_line(200) + &notify_error_line));
 }

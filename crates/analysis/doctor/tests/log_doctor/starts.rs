@@ -178,7 +178,7 @@ fn each_ring_and_each_program_has_its_own_message() {
     let client = analyze_log(
         "promtail_1  | level=warn component=client msg=\"error sending batch, will retry\" status=500 error=\"server returned HTTP status 500 Internal Server Error (500): empty ring\"",
     );
-    assert_report(&client, Urgency::Wait, "few", &["write-ahead log"]);
+    assert_report(&client, Urgency::Act, "few", &["write-ahead log"]);
     let docker = analyze_log(
         "Mar 09 17:22:29 node-6 dockerd[1310]: time=\"2018-03-09T17:22:29Z\" level=error msg=\"2018/03/09 17:22:29 [ERR] memberlist: Failed fallback ping: read tcp 10.0.1.26:50300->10.0.1.29:7946: i/o timeout\"",
     );

@@ -217,7 +217,7 @@ fn each_line_gets_the_verdict_of_its_own_run() {
 }
 
 #[test]
-fn a_refused_push_only_means_wait_if_the_log_shows_a_stop_or_a_retry() {
+fn a_refused_push_only_means_wait_if_the_log_shows_a_stop() {
     use Urgency::{Look, Wait};
 
     let error = "rpc error: code = Code(503) desc = Ingester is shutting down";
@@ -226,8 +226,8 @@ fn a_refused_push_only_means_wait_if_the_log_shows_a_stop_or_a_retry() {
     let export = format!(
         "level=info msg=\"Exporting failed. Will retry the request after interval.\" error=\"{error}\""
     );
-    // Only a client's line says that the push is sent again.
-    for (log, verdict) in [(error, Look), (&refusal, Look), (&retry, Wait), (&export, Wait)] {
+    // A retry doesn't help against a full disk. The collector's line doesn't say that it is about Loki.
+    for (log, verdict) in [(error, Look), (&refusal, Look), (&retry, Look), (&export, Wait)] {
         let report = analyze_log(log);
         assert_eq!(report.incidents[0].verdict, verdict, "{log}");
         assert!(report.incidents[0].check.contains("disk"), "{log}");

@@ -11,7 +11,9 @@ use ringside_doctor::case::live::add_found_file;
 use ringside_doctor::case::{ClusterInputs, DetectedInput, UnusableInput};
 use ringside_doctor::input::archive;
 use ringside_doctor::input::kind::{self, DETECTION_BYTES, InputKind};
-use ringside_doctor::input::saved::{SNIFF_BYTES, is_document_or_code, is_output_of_loki, may_be_output};
+use ringside_doctor::input::saved::{
+    SNIFF_BYTES, is_document_or_code, is_named_after_other_program, is_output_of_loki, may_be_output,
+};
 use ringside_engine::base::text::join_sentences;
 
 use crate::files::walk::{Walk, to_name};
@@ -146,13 +148,13 @@ impl CheckInputs {
             places.sort();
             let is_beside =
                 |path: &Path| places.binary_search_by(|place| Some(&**place).cmp(&path.parent())).is_ok();
-            paths = files
-                .walk
-                .paths
-                .iter()
-                .filter(|path| is_beside(path) && may_be_output(&to_name(path)))
-                .cloned()
-                .collect();
+            let belongs = |path: &&PathBuf| {
+                let name = to_name(path);
+                is_beside(path)
+                    && may_be_output(&name)
+                    && (!is_named_after_other_program(&name) || paths.contains(path))
+            };
+            paths = files.walk.paths.iter().filter(belongs).cloned().collect();
             paths.retain(|path| !installations.iter().any(|it| it.has(&to_name(path))));
         }
 

@@ -11,6 +11,7 @@ use ringside_engine::base::sort;
 
 use super::MAX_NAME_BYTES;
 use super::line_facts::WINDOW_GAP_SECS;
+use super::spans::Span;
 use crate::logs::catalogue::{Catalogue, CatalogueEntry, EntryRole, FailureEffect};
 use crate::logs::model::EvidenceLine;
 use crate::logs::timestamp::{LogTime, earliest};
@@ -88,6 +89,10 @@ impl LineGroup {
     /// The entry under which the lines are counted: their own, unless that is another wording of a message.
     pub(crate) fn canonical_index(&self) -> usize {
         Catalogue::embedded().canonical_index(self.key.entry as usize)
+    }
+
+    pub(crate) const fn span(&self) -> Span {
+        Span { first: self.first_time, last: self.last_time, count: self.count }
     }
 
     pub(crate) fn effect(&self) -> Option<FailureEffect> {

@@ -10,6 +10,7 @@ use super::groups::GroupKey;
 use super::identity::record_identity;
 use super::process::extend_unique;
 use super::root_error::RootError;
+use super::spans::Span;
 use super::stack_trace::StackTrace;
 use super::{LogAnalysis, MAX_NAME_BYTES, ObservedLine};
 use crate::logs::catalogue::LifecycleMark;
@@ -48,6 +49,8 @@ impl LogAnalysis<'_> {
         fields: &LogFields<'_>,
         line_number: u64,
     ) {
+        let resolved = self.output_aliases.resolve(fields);
+        let fields = resolved.as_ref().unwrap_or(fields);
         let time = fields.time.or(unwrapped.time);
         let (classified, hash, is_new_message) = self.message_cache.classify(fields);
         if matches!(classified.mark, Some(LifecycleMark::Start | LifecycleMark::Boot)) {
@@ -64,6 +67,9 @@ impl LogAnalysis<'_> {
             fields.get("node").is_some_and(|node| is_boot && source_process.indicates_restart(node));
         let mark = if is_start { Some(LifecycleMark::Start) } else { classified.mark };
         let run = source_process.record_line(time, mark);
+        if time.is_some() && !classified.reports_failure() {
+            source_process.other_lines.add(Span::at(time));
+        }
         if mark == Some(LifecycleMark::Start) {
             self.unit.is_stopping = false;
         }

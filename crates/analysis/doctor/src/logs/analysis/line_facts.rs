@@ -4,9 +4,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use ringside_engine::base::logfmt::Level;
-use ringside_engine::base::sort;
 
 use super::process::{host_of, strip_random_suffix};
+use super::spans::{Span, Spans};
 use super::unknown::evict_if_full;
 use crate::logs::catalogue::FailureEffect;
 use crate::logs::parse::fields::LogFields;
@@ -17,8 +17,7 @@ use crate::logs::timestamp::{LogTime, earliest};
 /// After this long without a failure, the next one begins a new window.
 pub(crate) const WINDOW_GAP_SECS: i64 = 120;
 
-/// The maximum number of failure windows per process and effect. The same limit applies to the number of
-/// store outages, and to the name suffixes that are kept per dead member.
+/// The maximum number of store outages, and of the name suffixes that are kept per dead member.
 const MAX_WINDOWS: usize = 32;
 /// The maximum number of unhealthy instances, and of dead members, that are tracked.
 const MAX_ADDRESSES: usize = 1_024;
@@ -29,14 +28,6 @@ const MAX_ADDRESSES_PER_LINE: usize = 32;
 
 /// From this many failures on, requests are taken to be frequent, so a pause means that they worked.
 pub(crate) const MIN_FREQUENT_FAILURES: u64 = 5;
-
-/// A period of repeated failures.
-#[derive(Debug, Clone, Copy)]
-pub(crate) struct FailureWindow {
-    pub(crate) first_time: LogTime,
-    pub(crate) last_time: LogTime,
-    pub(crate) count: u64,
-}
 
 /// How many live replicas a push needed and found, according to an error message.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -114,14 +105,13 @@ pub(crate) struct StoreOutage {
 #[derive(Debug, Default)]
 pub(crate) struct LogObservations {
     /// Keyed by process and effect.
-    pub(crate) failure_windows: BTreeMap<(u32, FailureEffect), Vec<FailureWindow>>,
+    pub(crate) failure_windows: BTreeMap<(u32, FailureEffect), Spans>,
     /// The effects of the failures in lines without a timestamp.
     pub(crate) untimed_failures: BTreeSet<FailureEffect>,
-    /// The first and last time of the latest window in which user requests failed, according to lines about
-    /// single requests.
-    pub(crate) failed_requests: BTreeMap<FailureEffect, (Option<LogTime>, Option<LogTime>)>,
+    /// When user requests failed, according to lines about single requests.
+    pub(crate) failed_requests: BTreeMap<FailureEffect, Spans>,
     /// The latest burst of queries that failed for a reason that isn't known.
-    unexplained_queries: Option<FailureWindow>,
+    unexplained_queries: Option<Span>,
     /// Keyed by the address of Consul or etcd.
     pub(crate) store_outages: BTreeMap<String, StoreOutage>,
     /// Keyed by the reporting process and the unhealthy host.
@@ -193,10 +183,25 @@ impl LineFacts {
         }
     }
 
+    pub(crate) const fn is_failure(&self) -> bool {
+        self.is_failed_query || self.effect.is_some()
+    }
+
     /// Detects a failed query in the line that queriers log for each query, which has a status but no error.
     pub(crate) fn from_query_log(fields: &LogFields<'_>) -> Self {
         let is_failed_query = fields.get("status") == Some("500") && fields.get("query_type").is_some();
         Self { is_failed_query, ..Self::default() }
+    }
+}
+
+impl FailureEffect {
+    /// `None` unless users notice the failure.
+    pub(crate) const fn request_kind(self) -> Option<RequestKind> {
+        match self {
+            Self::PushesFail => Some(RequestKind::Push),
+            Self::QueriesFail => Some(RequestKind::Query),
+            _ => None,
+        }
     }
 }
 
@@ -210,12 +215,7 @@ impl LogObservations {
         if let Some(request) = facts.failed_request
             && (!facts.is_unexplained_query || time.is_some_and(|time| self.extends_burst(time)))
         {
-            let (first, last) = self.failed_requests.entry(request).or_insert((time, time));
-            if *last < time.map(|time| time.plus_secs(-WINDOW_GAP_SECS)) {
-                (*first, *last) = (time, time)
-            } else {
-                (*first, *last) = ((*first).min(time), (*last).max(time))
-            }
+            self.failed_requests.entry(request).or_default().add(Span::at(time));
         }
         self.record_store_error(process, time, facts);
         for host in &facts.unhealthy_hosts {
@@ -245,10 +245,7 @@ impl LogObservations {
         map_run: impl Fn((u32, u32)) -> Option<u32>,
     ) {
         for ((old_process, effect), windows) in std::mem::take(&mut self.failure_windows) {
-            let existing = self.failure_windows.entry((map_process(old_process), effect)).or_default();
-            existing.extend(windows);
-            sort::by_key(existing, |window| window.first_time);
-            existing.dedup_by(|next, window| window.try_merge(next, WINDOW_GAP_SECS));
+            self.failure_windows.entry((map_process(old_process), effect)).or_default().absorb(&windows);
         }
         for ((old_process, host), instance) in std::mem::take(&mut self.unhealthy_instances) {
             let Some(run) = map_run((old_process, instance.run)) else { continue };
@@ -295,28 +292,18 @@ impl LogObservations {
         const MAX_GAP_SECS: i64 = 15;
         const MIN_COUNT: u64 = 3;
 
-        let mut burst = FailureWindow { first_time: time, last_time: time, count: 1 };
-        if let Some(earlier) = &self.unexplained_queries {
+        let mut burst = Span::at(Some(time));
+        if let Some(earlier) = self.unexplained_queries {
             burst.try_merge(earlier, MAX_GAP_SECS);
         }
         self.unexplained_queries.insert(burst).count >= MIN_COUNT
     }
 
     fn record_failure(&mut self, process: u32, time: Option<LogTime>, effect: FailureEffect) {
-        let Some(time) = time else {
+        if time.is_some() {
+            self.failure_windows.entry((process, effect)).or_default().add(Span::at(time));
+        } else {
             self.untimed_failures.insert(effect);
-            return;
-        };
-        let windows = self.failure_windows.entry((process, effect)).or_default();
-        let new_window = FailureWindow { first_time: time, last_time: time, count: 1 };
-        if !windows.iter_mut().rev().any(|window| window.try_merge(&new_window, WINDOW_GAP_SECS)) {
-            windows.push(new_window);
-        }
-        if windows.len() > MAX_WINDOWS {
-            // Merges the two oldest windows.
-            sort::by_key(windows, |window| window.first_time);
-            let second_oldest = windows.remove(1);
-            windows[0].try_merge(&second_oldest, i64::MAX);
         }
     }
 
@@ -340,21 +327,6 @@ fn parse_hosts(list: &str) -> Vec<String> {
     let end = list.find(|c: char| c.is_whitespace() || "\"\\;".contains(c)).unwrap_or(list.len());
     let addresses = list[..end].split(',').filter(|address| !address.is_empty());
     addresses.take(MAX_ADDRESSES_PER_LINE).map(|address| host_of(address).to_owned()).collect()
-}
-
-impl FailureWindow {
-    /// Merges another window into this one, unless the gap between them exceeds `max_gap_secs`. Returns
-    /// whether it did.
-    pub(crate) fn try_merge(&mut self, other: &Self, max_gap_secs: i64) -> bool {
-        let is_within_gap = other.first_time <= self.last_time.plus_secs(max_gap_secs)
-            && self.first_time <= other.last_time.plus_secs(max_gap_secs);
-        if is_within_gap {
-            self.first_time = self.first_time.min(other.first_time);
-            self.last_time = self.last_time.max(other.last_time);
-            self.count += other.count;
-        }
-        is_within_gap
-    }
 }
 
 /// Finds the address of Consul or etcd in an error about it.

@@ -11,9 +11,6 @@ use super::LogAnalysis;
 use super::process::{LogProcess, ProcessRun, extend_unique};
 use crate::logs::timestamp::earliest;
 
-/// If a run's start line is missing, two estimates of its start time may differ by this much.
-const START_TOLERANCE_SECS: i64 = 10;
-
 /// Maps (process, run number) before the merge to (process, run index) after it.
 type RunMapping = BTreeMap<(u32, u32), (u32, u32)>;
 
@@ -81,7 +78,7 @@ fn find_roots(processes: &[LogProcess]) -> Vec<usize> {
     for (index, process) in processes.iter().enumerate() {
         let overlaps =
             process.overlaps.iter().filter(|(_, it)| it.is_conclusive || it.shared_lines > it.unshared_lines);
-        let same_name_index = *by_name.entry(process.name.as_str()).or_insert(index);
+        let same_name_index = *by_name.entry(current_name(process)).or_insert(index);
         for other in overlaps.map(|(other, _)| *other as usize).chain([same_name_index]) {
             let (a, b) = (roots[index], roots[other]);
             if a != b && !are_distinct(&processes[other], process) {
@@ -90,6 +87,19 @@ fn find_roots(processes: &[LogProcess]) -> Vec<usize> {
         }
     }
     roots
+}
+
+/// The name of the pod, or of the file before it was rotated: `loki.log` for `loki.log.1.gz` and `loki.previous.log`.
+fn current_name(process: &LogProcess) -> String {
+    if process.is_pod {
+        return process.name.clone();
+    }
+    let name = process.name.trim_end_matches(".gz");
+    let is_rotation =
+        |suffix: &str| suffix.bytes().all(|byte| byte.is_ascii_digit() || b".-".contains(&byte));
+    let rotated = name.rfind(".log").map(|it| name.split_at(it + ".log".len()));
+    let name = rotated.filter(|(_, suffix)| is_rotation(suffix)).map_or(name, |(current, _)| current);
+    name.replace(".previous.", ".").replace("-previous.", ".")
 }
 
 /// Whether two records must be different processes, judging by their logged names, addresses and run times.
@@ -133,7 +143,7 @@ fn merge_parts(parts: Vec<(u32, LogProcess)>, new_index: u32, run_mapping: &mut 
     let mut merged = merged.unwrap_or_default();
     merged.file_index = latest_line.map_or(merged.file_index, |(_, file_index)| file_index);
     for (old_run_key, run) in runs {
-        match merged.runs.last_mut().filter(|last| is_fragmented && is_same_run(last, &run)) {
+        match merged.runs.last_mut().filter(|last| is_fragmented && last.is_continued_by(&run)) {
             Some(last) => last.absorb(run),
             None => merged.runs.push(run),
         }
@@ -144,27 +154,13 @@ fn merge_parts(parts: Vec<(u32, LogProcess)>, new_index: u32, run_mapping: &mut 
     merged
 }
 
-/// Whether two `ProcessRun` records are parts of the same run. `a` must begin before `b`.
-fn is_same_run(a: &ProcessRun, b: &ProcessRun) -> bool {
-    let times_overlap = a.last_time.zip(b.first_time).is_none_or(|(end, begin)| begin <= end);
-    match (a.started_at, b.started_at) {
-        (Some(start), Some(other_start)) if a.has_start_line && b.has_start_line => start == other_start,
-        (Some(start), Some(other_start)) => {
-            times_overlap && other_start.seconds_since(start).abs() <= START_TOLERANCE_SECS
-        }
-        (None, Some(start)) => {
-            times_overlap && a.first_time.is_some_and(|first| start <= first.plus_secs(START_TOLERANCE_SECS))
-        }
-        (_, None) => !b.has_start_line && (times_overlap || !a.has_logged_exit()),
-    }
-}
-
 impl LogProcess {
     /// Merges in another record of the same process, except for its runs.
     fn absorb(&mut self, part: Self) {
-        if part.is_pod && !self.is_pod {
-            (self.name, self.is_pod) = (part.name, true);
+        if !self.is_pod && (part.is_pod || part.name == current_name(self)) {
+            (self.name, self.is_pod) = (part.name, part.is_pod);
         }
+        self.other_lines.absorb(&part.other_lines);
         self.logged_name = self.logged_name.take().or(part.logged_name);
         self.program = self.program.or(part.program);
         extend_unique(&mut self.addresses, part.addresses);

@@ -2,6 +2,7 @@
 //! later stage turns them into verdicts.
 
 pub(super) mod addresses;
+mod aliases;
 mod bare_error;
 mod duplicates;
 pub(super) mod groups;
@@ -9,13 +10,16 @@ mod identity;
 mod line;
 pub(super) mod line_facts;
 pub(super) mod merge;
+pub(super) mod outages;
 mod platform;
 pub(super) mod process;
 pub(super) mod rating;
+pub(super) mod recovery;
 pub(super) mod requests;
 pub(super) mod root_error;
 pub(super) mod routine;
 mod secrets;
+pub(super) mod spans;
 mod stack_trace;
 mod systemd;
 pub(super) mod unknown;
@@ -23,15 +27,18 @@ pub(super) mod unknown;
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 
+use aliases::OutputAliases;
 use duplicates::DuplicateDetector;
 use groups::{LineGroup, LineGroups};
 use line_facts::LogObservations;
+use outages::Outages;
 use process::{LogProcess, ProcessRun, host_of, strip_random_suffix};
 use requests::RequestHistory;
 use ringside_cluster::command::Environment;
 use ringside_cluster::platform::neutralize_commands;
 use ringside_engine::base::redact::redact;
 use routine::RoutineLines;
+use spans::Span;
 use stack_trace::{MAX_TRACE_LINES, StackTrace};
 use systemd::UnitState;
 use unknown::UnknownLineCounter;
@@ -138,6 +145,9 @@ pub(super) struct LogAnalysis<'o> {
     /// Failed requests, and instances that rings report as unhealthy.
     pub(super) observations: LogObservations,
     pub(super) requests: RequestHistory,
+    /// Filled after all lines are read.
+    pub(super) outages: Outages,
+    output_aliases: OutputAliases,
     /// Member names by host, from lines that have both.
     pub(super) member_name_by_host: BTreeMap<String, String>,
     /// The container that a member's name stands for, if only one can: `obs-loki-3-1` for `loki-3`.
@@ -226,10 +236,12 @@ impl<'o> LogAnalysis<'o> {
         self.process_of(group).runs.get(group.key.run as usize)
     }
 
-    /// The latest run of each pod, among those that pass `filter`. Each restart may be in a separate file.
+    /// The latest run of each pod of Loki, among those that pass `filter`. Each restart may be in a separate file.
     pub(super) fn latest_runs(&self, filter: fn(&&ProcessRun) -> bool) -> Vec<(&str, &ProcessRun)> {
-        let latest = |pod| {
-            let runs = self.processes_of_pod(pod).flat_map(|process| &process.runs);
+        let latest = |pod: &str| {
+            let indexes =
+                self.processes_by_pod[pod].iter().filter(|index| !self.requests.is_outside_loki(**index));
+            let runs = indexes.flat_map(|index| &self.processes[*index as usize].runs);
             runs.filter(filter).max_by_key(|run| run.first_time)
         };
         self.processes_by_pod.keys().filter_map(|pod| Some((pod.as_str(), latest(pod)?))).collect()
@@ -251,16 +263,15 @@ impl<'o> LogAnalysis<'o> {
         self.container_by_service.get(name).map_or(name, String::as_str).to_owned()
     }
 
-    /// Returns the time up to which the logs would show any failure of a process. For a process that hasn't
-    /// exited, this is the end of its file, because silence means that nothing failed.
+    /// Returns the time of a process's last line. Those of other pods say nothing about it, even in the same file.
     pub(super) fn observed_until(&self, process: u32) -> Option<LogTime> {
-        let process = self.processes.get(process as usize)?;
-        let run = process.runs.iter().max_by_key(|run| run.last_time)?;
-        if run.has_logged_exit() {
-            run.last_time
-        } else {
-            run.last_time.max(self.file_end_times.get(process.file_index as usize).copied().flatten())
-        }
+        self.processes.get(process as usize)?.runs.iter().filter_map(|run| run.last_time).max()
+    }
+
+    /// The time of the last line of Loki. A pod may well be silent while only a client or a gateway logs.
+    pub(super) fn loki_log_end(&self) -> Option<LogTime> {
+        let indexes = (0..self.processes.len() as u32).filter(|index| !self.requests.is_outside_loki(*index));
+        indexes.filter_map(|index| self.observed_until(index)).max()
     }
 
     /// Whether the process was shutting down when it logged these lines. If so, lost connections are
@@ -438,7 +449,9 @@ impl<'o> LogAnalysis<'o> {
         if time.is_some() {
             let process = self.process_index(unwrapped.pod.as_deref());
             self.record_time(time);
-            self.processes[process as usize].record_line(time, None);
+            let process = &mut self.processes[process as usize];
+            process.record_line(time, None);
+            process.other_lines.add(Span::at(time));
         }
     }
 

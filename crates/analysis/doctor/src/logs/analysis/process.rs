@@ -4,8 +4,9 @@ use std::cmp::Ordering;
 use std::collections::BTreeMap;
 
 use super::root_error::RootError;
+use super::spans::Spans;
 use crate::logs::catalogue::LifecycleMark;
-use crate::logs::timestamp::{LogTime, earliest};
+use crate::logs::timestamp::{LogTime, earliest, is_at_least_apart};
 
 /// The maximum number of runs per process. In a longer crash loop, the oldest runs are dropped.
 const MAX_RUNS: usize = 500;
@@ -19,6 +20,13 @@ const STARTUP_SECS: i64 = 60;
 /// Some lines, such as warnings about the configuration, may come this long before the line that announces
 /// the start.
 const PRE_START_SECS: i64 = 5;
+
+/// If a run's start line is missing, two estimates of its start time may differ by this much.
+const START_TOLERANCE_SECS: i64 = 10;
+
+/// A process that shuts down may be silent for this long before its next line, and for this long after its last words.
+const STOPPING_PAUSE_SECS: i64 = 60;
+const EXIT_LAG_SECS: i64 = 2;
 
 /// The maximum length of each list in `ProcessRun`.
 const MAX_FACTS: usize = 16;
@@ -47,6 +55,8 @@ pub(crate) struct LogProcess {
     pub(crate) file_index: u32,
     /// Never empty after the first line. In chronological order once all lines are read.
     pub(crate) runs: Vec<ProcessRun>,
+    /// When it logged something other than a failure.
+    pub(crate) other_lines: Spans,
     /// Whether the next line belongs to another run. This happens when a newest-first log reaches a start
     /// line.
     pub(super) is_run_finished: bool,
@@ -134,6 +144,36 @@ impl ProcessRun {
     /// Whether the log shows how the run ended: with a shutdown or with an error.
     pub(crate) const fn has_logged_exit(&self) -> bool {
         self.stopping_at.is_some() || self.stopped_at.is_some() || self.has_crashed
+    }
+
+    /// Whether `next`, which begins later in another piece of the log, is the same run. The answer has to be the one
+    /// that `LogProcess::record_line` gives if the log is in one piece.
+    pub(super) fn is_continued_by(&self, next: &Self) -> bool {
+        let is_within = |from, to, seconds| !is_at_least_apart(from, to, seconds);
+        let times_overlap = self.last_time.zip(next.first_time).is_none_or(|(end, begin)| begin <= end);
+        let has_exited = self.stopped_at.is_some() || self.has_crashed;
+        let max_pause_secs = if has_exited { EXIT_LAG_SECS } else { STOPPING_PAUSE_SECS };
+        let may_go_on = !self.has_logged_exit() || is_within(self.last_time, next.first_time, max_pause_secs);
+        let has_new_name = self.node_name.as_ref().zip(next.node_name.as_ref()).is_some_and(|(a, b)| a != b);
+
+        match (self.started_at, next.started_at) {
+            (_, None) => !next.has_start_line && may_go_on,
+            (Some(start), Some(other)) if self.has_start_line && next.has_start_line => start == other,
+            _ if has_new_name => false,
+            (Some(start), Some(other)) if next.has_start_line => {
+                (times_overlap || !self.has_logged_exit())
+                    && other.seconds_since(start).abs() <= START_TOLERANCE_SECS
+            }
+            (Some(_), Some(_)) => may_go_on,
+            (None, Some(_)) if self.first_time.is_none() => false,
+            (None, Some(_)) if next.has_start_line => {
+                let is_before_start = !self.has_logged_exit() && self.up_at.or(self.joined_at).is_none();
+                let max_lead_secs = if times_overlap { START_TOLERANCE_SECS } else { PRE_START_SECS };
+                (times_overlap || is_before_start)
+                    && is_within(self.first_time, next.started_at, max_lead_secs)
+            }
+            (None, Some(_)) => may_go_on && is_within(self.first_time, next.started_at, STARTUP_SECS),
+        }
     }
 }
 
@@ -232,7 +272,7 @@ impl LogProcess {
         let started_recently = run
             .started_at
             .zip(time)
-            .is_some_and(|(start, time)| time.seconds_since(start).abs() < STARTUP_SECS / 6);
+            .is_some_and(|(start, time)| time.seconds_since(start).abs() < START_TOLERANCE_SECS);
         if is_new_run && !(started_recently && !run.has_logged_exit() && !run.has_start_line) {
             self.begin_run(None);
         }

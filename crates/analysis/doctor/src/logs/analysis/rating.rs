@@ -7,8 +7,10 @@ use ringside_finding::{Urgency, Verdict};
 
 use super::groups::{Delivery, LineGroup, NO_PEER};
 use super::line_facts::{MIN_FREQUENT_FAILURES, WINDOW_GAP_SECS};
+use super::outages::Outage;
 use super::process::{ProcessRun, strip_random_suffix};
-use super::requests::{CLIENT_QUIET_SECS, Source};
+use super::recovery::MAX_QUIET_SECS;
+use super::requests::Source;
 use super::{LogAnalysis, ObservedLine};
 use crate::logs::catalogue::{Catalogue, EntryRole, FailureEffect, Rating, RatingRule, RuleCondition};
 use crate::logs::parse::request::{Reporter, RequestKind};
@@ -53,8 +55,12 @@ pub(crate) fn rate_group(analysis: &LogAnalysis<'_>, group: &LineGroup) -> Group
     let context = GroupContext { analysis, group, run: analysis.run_of(group) };
     let mut rules = catalogue.rules(group.key.entry as usize).enumerate();
     let rule = rules.find(|(rule_index, rule)| context.satisfies(*rule_index, rule));
-    if let Some(delivery) = group.key.delivery {
-        let rating = rate_delivery(analysis, group, delivery);
+    // An error of Loki is rated by its own rules, whoever logs it, unless the client drops the lines.
+    let is_dropped = group.key.delivery == Some(Delivery::Dropped);
+    if (is_dropped || group.has_role(EntryRole::Client))
+        && let Some(outage) = client_outage(analysis, group)
+    {
+        let rating = rate_verdict(outage.course.verdict(is_dropped));
         let fitting = rule.filter(|(_, rule)| rule.verdict == rating || !rule.when.with.is_empty());
         return GroupRating { rating, rule_index: fitting.map(|(rule_index, _)| rule_index) };
     }
@@ -62,24 +68,24 @@ pub(crate) fn rate_group(analysis: &LogAnalysis<'_>, group: &LineGroup) -> Group
     let rating = rule.map_or(catalogue.entries[group.canonical_index()].verdict, |(_, rule)| rule.verdict);
     let is_passing = rule.is_none() && group.entry().id == REFUSED_PUSH_ID && context.is_near_ingester_stop();
     let rating = if is_passing { Rating::Wait } else { rating };
-    let is_over = || {
-        group.effect().is_some() && context.is_quiet_after(WINDOW_GAP_SECS)
-            || group.has_role(EntryRole::Client) && context.is_quiet_after(CLIENT_QUIET_SECS)
-    };
     let rating = match rating {
-        Rating::Wait if is_over() => Rating::Harmless,
+        Rating::Wait if context.is_over() => Rating::Harmless,
         // The failures may only have stopped for lack of requests.
-        Rating::Act if is_over() => Rating::Look,
+        Rating::Act if context.is_over() => Rating::Look,
         _ => rating,
     };
     GroupRating { rating, rule_index: rule.map(|(rule_index, _)| rule_index) }
 }
 
-/// The entry of a client's failed push only gives the cause.
-fn rate_delivery(analysis: &LogAnalysis<'_>, group: &LineGroup, delivery: Delivery) -> Rating {
+/// The outage to which a client's lines about failed pushes belong.
+fn client_outage(analysis: &LogAnalysis<'_>, group: &LineGroup) -> Option<Outage> {
+    group.key.delivery?;
     let source = Source { process: group.key.process, reporter: Reporter::Client, kind: RequestKind::Push };
-    let course = analysis.requests.course(source, group.last_time, analysis.observed_until(source.process));
-    match course.verdict(delivery == Delivery::Dropped) {
+    analysis.outages.get(&source)?.iter().rfind(|outage| outage.span.overlaps(group.span())).copied()
+}
+
+const fn rate_verdict(verdict: Verdict) -> Rating {
+    match verdict {
         Verdict::Act => Rating::Act,
         Verdict::Wait => Rating::Wait,
         Verdict::Harmless => Rating::Harmless,
@@ -112,7 +118,7 @@ impl GroupContext<'_, '_> {
             is_at_least_apart(first_time, other.last_time, when.within) && !is_new_outage
         };
         let is_later =
-            |it: &LineGroup| it.last_position > group.last_position && it.last_time >= group.last_time;
+            |it: &LineGroup| (it.last_time, it.last_position) > (group.last_time, group.last_position);
         let started_at = run.and_then(|run| run.started_at);
         let running_since = started_at.or_else(|| run?.up_at);
         let shutdown_at = run.and_then(ProcessRun::shutdown_at);
@@ -136,6 +142,41 @@ impl GroupContext<'_, '_> {
             && when.peers.is_none_or(|min_peers| self.peer_count() >= min_peers)
             && when.pods.is_none_or(|min_pods| self.matching_pod_count(rule_index, when) >= min_pods)
             && when.peer_back.is_none_or(|seconds| self.peer_came_back(seconds))
+    }
+
+    fn is_over(&self) -> bool {
+        let Self { analysis, group, .. } = *self;
+        let Some(effect) = group.effect() else {
+            if group.key.delivery.is_some() || group.has_role(EntryRole::RefusesPushes) {
+                return self.has_refusal_ended();
+            }
+            return group.has_role(EntryRole::Client) && self.is_quiet_after(MAX_QUIET_SECS);
+        };
+        let failures = analysis.observations.failure_windows.get(&(group.key.process, effect));
+        let Some((kind, failures)) = effect.request_kind().zip(failures) else {
+            return self.is_quiet_after(WINDOW_GAP_SECS);
+        };
+
+        let recovery = analysis.recovery(group.key.process, Some(kind));
+        let latest = recovery.join(failures.iter()).pop().filter(|it| it.overlaps(group.span()));
+        // The requests may go on failing with another error, while this one has stopped.
+        let own =
+            self.same_peer().map(LineGroup::span).filter(|it| latest.is_some_and(|all| all.overlaps(*it)));
+        let own = own.reduce(|mut all, span| {
+            all.merge(span);
+            all
+        });
+        own.is_none_or(|own| recovery.after_at_least(WINDOW_GAP_SECS).has_ended(own))
+    }
+
+    /// For an error that only hits some pushes, such as that of a limit.
+    fn has_refusal_ended(&self) -> bool {
+        let recovery = self.analysis.recovery(self.group.key.process, Some(RequestKind::Push));
+        let recovery = recovery.after_at_least(MAX_QUIET_SECS);
+        let spans = || self.same_peer().map(LineGroup::span);
+        let next = spans().map(|it| it.first).filter(|first| *first > self.group.last_time).min();
+        spans().max_by_key(|it| it.last).is_some_and(|latest| recovery.has_ended(latest))
+            || next.is_some_and(|next| recovery.has_ended_before(self.group.span(), next))
     }
 
     /// Whether the run of `group` has a group that belongs to one of the entries `ids` and satisfies `test`. A

@@ -1,6 +1,6 @@
 //! Handles routine lines, which match no known message. Only their timestamps matter, because they show how
 //! long a process was running. The first and the last line of each sender (the pod named in a line's prefix
-//! or labels) are enough for that, so nearly all others are skipped.
+//! or labels) are enough for that, with one line a minute in between, so nearly all others are skipped.
 
 use std::mem::take;
 
@@ -9,6 +9,7 @@ use xxhash_rust::xxh64::xxh64;
 
 use crate::logs::parse::envelope::MAX_PREFIX_BYTES;
 use crate::logs::parse::labels::POD_LABELS;
+use crate::logs::parse::plain::find_slashed_date;
 
 /// Each slot holds the last line of one sender. If two senders share a slot, more of their lines are parsed.
 const SLOT_COUNT: usize = 1_024;
@@ -18,6 +19,8 @@ const MAX_DEFERRED_BYTES: usize = 4 << 10;
 
 /// Every n-th line of a sender is parsed immediately, so that unsorted logs are still sampled.
 const SAMPLE_INTERVAL: u32 = 32;
+
+const MINUTE_BYTES: usize = "2026-11-22T10:15".len();
 
 /// At most this many leading words identify the sender of a line.
 const MAX_PREFIX_WORDS: usize = 3;
@@ -68,7 +71,10 @@ impl RoutineLines {
         // parsed.
         let deferred =
             (!slot.line.is_empty() && (is_first || datetime < slot.datetime)).then(|| take(&mut slot.line));
-        slot.line_count = if is_first { 0 } else { slot.line_count.wrapping_add(1) };
+        // A quiet sender's few lines may be all that shows a recovery between two failures.
+        let is_new_minute =
+            datetime.zip(slot.datetime).is_some_and(|(a, b)| a[..MINUTE_BYTES] != b[..MINUTE_BYTES]);
+        slot.line_count = if is_first || is_new_minute { 0 } else { slot.line_count.wrapping_add(1) };
         let must_parse_now =
             slot.line_count.is_multiple_of(SAMPLE_INTERVAL) || line.len() > MAX_DEFERRED_BYTES;
         slot.datetime = datetime;
@@ -146,11 +152,12 @@ fn next_quoted(line: &[u8], offset: usize) -> Option<(&[u8], usize)> {
 /// Finds a date and time such as `2026-11-22T10:15:37` near the start of a line, where most lines have it.
 fn find_datetime(line: &[u8]) -> Option<[u8; 19]> {
     let prefix = &line[..line.len().min(MAX_PREFIX_BYTES)];
-    memchr_iter(b'-', prefix).find_map(|dash_offset| {
+    let dashed = memchr_iter(b'-', prefix).find_map(|dash_offset| {
         let text = prefix.get(dash_offset.checked_sub(4)?..dash_offset + 15)?;
         let is_date = text[0].is_ascii_digit() && text[7] == b'-' && text[13] == b':' && text[16] == b':';
         is_date.then(|| text.try_into().ok())?
-    })
+    });
+    dashed.or_else(|| prefix[find_slashed_date(prefix)?..].first_chunk().copied())
 }
 
 #[cfg(test)]

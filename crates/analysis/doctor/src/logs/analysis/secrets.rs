@@ -13,8 +13,8 @@ impl LogAnalysis<'_> {
         let store_errors = self.observations.store_outages.values_mut().map(|outage| &mut outage.error);
         let unknown_lines = self.unknown_lines.by_kind.values_mut();
         let unknown_texts = unknown_lines.flat_map(|line| [&mut line.text, &mut line.example.text]);
-        let series = self.requests.series.values_mut();
-        let requests = series.flat_map(|series| [&mut series.example.error, &mut series.evidence.text]);
+        let examples = self.requests.series.values_mut().flat_map(|series| &mut series.examples);
+        let requests = examples.flat_map(|example| [&mut example.error, &mut example.evidence.text]);
         for text in lines.chain(exit_errors).chain(store_errors).chain(unknown_texts).chain(requests) {
             *text = mask_line(text);
         }

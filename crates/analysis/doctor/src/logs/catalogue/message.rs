@@ -11,8 +11,9 @@ use super::{Catalogue, EntryRole, LifecycleMark, Rating};
 use crate::logs::analysis::groups::{Delivery, GroupKey};
 use crate::logs::analysis::line_facts::LineFacts;
 use crate::logs::analysis::process::{host_of, strip_random_suffix};
+use crate::logs::parse::envelope::unwrap_line;
 use crate::logs::parse::fields::{LogFields, TIME_KEYS};
-use crate::logs::parse::request::{LoggedRequest, Reporter};
+use crate::logs::parse::request::{LoggedRequest, Outcome, Reporter, is_for_other_backend};
 
 const CACHE_SLOTS: usize = 512;
 
@@ -76,10 +77,19 @@ impl ClassifiedLine {
         self.request.as_ref().is_some_and(|request| request.reporter == Reporter::Gateway)
     }
 
+    pub(crate) fn reports_failure(&self) -> bool {
+        self.facts.is_failure() || self.request.as_ref().is_some_and(|it| it.outcome() != Outcome::Succeeded)
+    }
+
     fn classify(catalogue: &'static Catalogue, fields: &LogFields<'_>) -> Self {
         if let Some(request) = LoggedRequest::of_gateway(fields) {
             let facts = LineFacts::from_line(None, Some(&request), &LogFields::default());
             return Self { facts, request: Some(request), ..Self::default() };
+        }
+
+        // Mimir has the same errors as Loki, but they say nothing about Loki's ring.
+        if is_for_other_backend(fields) {
+            return Self::default();
         }
 
         let hits = recognise(fields);
@@ -92,7 +102,7 @@ impl ClassifiedLine {
 
     /// A client's own entry only unwraps the request. If Loki's error is known, the line counts as that error.
     fn of_client(catalogue: &'static Catalogue, mut wording: EntryMatch, request: LoggedRequest) -> Self {
-        let delivery = if request.is_final() { Delivery::Dropped } else { Delivery::Retried };
+        let delivery = if request.outcome().is_loss() { Delivery::Dropped } else { Delivery::Retried };
         let fields = request.to_line_of_loki();
         let hits = if request.status.is_some() { recognise(&fields) } else { Vec::new() };
         let mut classified = Self::of_hits(catalogue, &fields, hits, Some(request));
@@ -175,6 +185,16 @@ impl ClassifiedLine {
         }
         classified
     }
+}
+
+/// Whether a gateway or a client wrote this line about its requests to Loki.
+pub(crate) fn is_about_requests_to_loki(line: &str) -> bool {
+    let unwrapped = unwrap_line(line);
+    let fields = unwrapped.body.fields();
+    // A client names its output when it starts, which may be long before its first failure.
+    let names_output =
+        fields.is_log_line() && ["loki.write.", "[output:loki:"].iter().any(|it| line.contains(it));
+    names_output || LoggedRequest::of_gateway(&fields).is_some() || client_request(&fields).is_some()
 }
 
 /// The failed push that a client's line reports.

@@ -140,6 +140,8 @@ pub enum EntryRole {
     Client,
     /// Names an address that refused a connection.
     RefusedConnection,
+    /// Loki refuses a push because of what it holds or lacks, while others may succeed.
+    RefusesPushes,
     /// Reports only that requests fail, not why.
     Request,
     /// Reports a latent problem that is harmless until the next restart or change: token files, leftover ring

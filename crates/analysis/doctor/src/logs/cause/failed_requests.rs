@@ -1,10 +1,10 @@
 //! Reports failed requests whose error the catalogue doesn't know, or whose log has none. Their status gives the cause.
 
 use std::cmp::Reverse;
+use std::collections::BTreeSet;
 
 use ringside_engine::base::text::{format_count, plural_without_separators};
 use ringside_engine::loki::service::describe_failures;
-use ringside_finding::Verdict;
 use ringside_finding::templates::TemplateArgs;
 
 use super::error_meanings::advice_for_any_message;
@@ -12,7 +12,9 @@ use super::kind::CauseCase;
 use super::template::Cause;
 use super::user_impact::{FailurePeriod, describe_periods};
 use crate::logs::analysis::LogAnalysis;
-use crate::logs::analysis::requests::{Course, Series, SeriesKey, Span};
+use crate::logs::analysis::outages::{Course, Outage};
+use crate::logs::analysis::requests::{Series, SeriesKey};
+use crate::logs::analysis::spans::Span;
 use crate::logs::catalogue::placeholders::Tense;
 use crate::logs::parse::request::{Reporter, RequestKind};
 use crate::logs::report::quote::shorten;
@@ -23,40 +25,57 @@ const MAX_EVIDENCE_LINES: usize = 4;
 /// The usual check asks for Loki's log, which this already is.
 const EARLIER_LINES_CHECK: &str = "What did the ingesters log just before the first of these errors?";
 
+/// The failures of one series in one outage.
 struct Failures<'a> {
     key: SeriesKey,
     series: &'a Series,
-    course: Course,
-    verdict: Verdict,
+    span: Span,
+    outage: Outage,
 }
 
-/// With `has_other_cause`, the server's errors are explained already.
-pub(super) fn find_cause(analysis: &LogAnalysis<'_>, has_other_cause: bool) -> Option<Cause> {
-    let all = analysis.requests.series.iter().filter_map(|(key, series)| judge(analysis, *key, series));
-    let mut all: Vec<_> = all.filter(|it| !has_other_cause || matches!(it.key.status, Some(..500))).collect();
-    let worst =
-        all.iter().min_by_key(|it| (it.verdict, it.key.status.is_none(), Reverse(it.series.span.count)))?;
-    let (SeriesKey { source, status, .. }, course, verdict) = (worst.key, worst.course, worst.verdict);
-    // The gateway logs why it got no answer on a line of its own.
-    let errors = analysis.requests.of_source(source).filter(|(key, _)| {
-        key.status == status && !key.is_explained
-            || key.status.is_none() && source.reporter == Reporter::Gateway
-    });
-    let error = errors.map(|(_, series)| &*series.example.error).find(|error| !error.is_empty());
+/// Returns the worst outage that goes on, and the worst that is over. With `has_other_cause`, the server's errors
+/// are explained already.
+pub(super) fn find_causes(analysis: &LogAnalysis<'_>, has_other_cause: bool) -> Vec<Cause> {
+    let all =
+        analysis.requests.series.iter().flat_map(|(key, series)| split_by_outage(analysis, *key, series));
+    let all = all.filter(|it| !has_other_cause || matches!(it.key.status, Some(..500)));
+    let (over, ongoing): (Vec<_>, Vec<_>) = all.partition(|it| it.outage.is_over());
 
-    all.retain(|it| (it.verdict, it.key.status, it.key.source.kind) == (verdict, status, source.kind));
+    let ongoing = describe_worst(analysis, &ongoing);
+    let over = describe_worst(analysis, &over);
+    let over = over.filter(|cause| ongoing.is_none() || cause.incident.verdict().needs_attention());
+    ongoing.into_iter().chain(over).collect()
+}
+
+fn describe_worst(analysis: &LogAnalysis<'_>, all: &[Failures<'_>]) -> Option<Cause> {
+    let worst = all.iter().min_by_key(|it| {
+        (it.outage.verdict(), it.key.status.is_none(), Reverse((it.span.count, it.span.last)))
+    })?;
+    let (SeriesKey { source, status, .. }, outage) = (worst.key, worst.outage);
+    // The gateway logs why it got no answer on a line of its own.
+    let errors = all.iter().filter(|it| {
+        it.key.source == source
+            && it.span.overlaps(outage.span)
+            && (it.key.status == status || it.key.status.is_none())
+    });
+    let error = errors.map(|it| &*it.series.example_of(it.span).error).find(|error| !error.is_empty());
+
+    let verdict = outage.verdict();
+    let alike = all.iter().filter(|it| {
+        (it.outage.verdict(), it.key.status, it.key.source.kind) == (verdict, status, source.kind)
+            && (!outage.is_over() || it.outage.span.overlaps(outage.span))
+    });
     let mut span = Span::default();
-    for failures in &all {
-        span.try_merge(failures.series.span, i64::MAX);
-    }
-    let successes: u64 = all.iter().map(|it| analysis.requests.success_count(it.key.source)).sum();
+    alike.clone().for_each(|failures| span.merge(failures.span));
+    let successes = analysis.requests.successes(source.kind).iter().map(|it| it.count);
+    let successes = if source.reporter == Reporter::Gateway { successes.sum() } else { 0 };
     let args: &TemplateArgs<'_> = &[
         ("requests", &count_requests(source.kind, span.count, successes)),
         ("status", &status.unwrap_or_default()),
         ("what", &""),
     ];
 
-    let case = choose_case(status);
+    let case = choose_case(source.kind, status);
     let mut cause = Cause::new(case, args);
     if let Some(error) = error {
         // The status says more than the meaning of a general error, such as "not found".
@@ -69,35 +88,39 @@ pub(super) fn find_cause(analysis: &LogAnalysis<'_>, has_other_cause: bool) -> O
     }
     cause.incident.verdict = verdict.into();
     cause.incident.count = span.count;
-    cause.incident.consequence = describe_span(source.kind, span, course);
-    cause.incident.evidence =
-        all.iter().take(MAX_EVIDENCE_LINES).map(|it| it.series.evidence.clone()).collect();
-    let pods = all.iter().map(|it| analysis.processes[it.key.source.process as usize].display_name.clone());
-    Some(cause.with_pods(pods).with_times(span.first, span.last))
+    cause.incident.consequence = describe_span(source.kind, span, outage.course);
+    let evidence = alike.clone().map(|it| it.series.example_of(it.span).evidence.clone());
+    cause.incident.evidence = evidence.take(MAX_EVIDENCE_LINES).collect();
+    let pods = alike.map(|it| analysis.processes[it.key.source.process as usize].display_name.clone());
+    Some(cause.with_pods(pods.collect::<BTreeSet<_>>()).with_times(span.first, span.last))
 }
 
-fn judge<'a>(analysis: &LogAnalysis<'_>, key: SeriesKey, series: &'a Series) -> Option<Failures<'a>> {
-    let source = key.source;
-    let course = analysis.requests.course(source, series.span.last, analysis.observed_until(source.process));
-    let is_ours = match source.reporter {
-        // A single unknown error is listed as that, and a query can fail because it is too heavy.
-        Reporter::Loki => course == Course::Lasting && source.kind == RequestKind::Push,
+fn split_by_outage<'a>(
+    analysis: &'a LogAnalysis<'_>,
+    key: SeriesKey,
+    series: &'a Series,
+) -> impl Iterator<Item = Failures<'a>> {
+    let is_ours = move |outage: &&Outage| match key.source.reporter {
+        _ if key.is_explained || !outage.includes(&key) => false,
+        // A query can fail because it is too heavy.
+        Reporter::Loki => key.source.kind == RequestKind::Push,
         Reporter::Gateway => true,
         // The client's own entry words a push without an answer.
         Reporter::Client => key.status.is_some(),
     };
-
-    let mut verdict = course.verdict(series.is_final);
-    if source.kind == RequestKind::Query && series.successes_meanwhile() > series.span.count {
-        verdict = verdict.at_most(Verdict::CantTell);
-    }
-    (is_ours && !key.is_explained).then_some(Failures { key, series, course, verdict })
+    let outages = analysis.outages.get(&key.source).into_iter().flatten();
+    outages.filter(is_ours).filter_map(move |&outage| {
+        let mut span = Span::default();
+        series.spans.iter().filter(|it| it.overlaps(outage.span)).for_each(|it| span.merge(it));
+        (span.count > 0).then_some(Failures { key, series, span, outage })
+    })
 }
 
-const fn choose_case(status: Option<u16>) -> CauseCase {
+const fn choose_case(kind: RequestKind, status: Option<u16>) -> CauseCase {
     match status {
         None => CauseCase::RequestsUnanswered,
         Some(429) => CauseCase::RequestsLimited,
+        Some(401) if matches!(kind, RequestKind::Query) => CauseCase::RequestsDeniedQueries,
         Some(401 | 403) => CauseCase::RequestsDenied,
         Some(300..=399 | 404 | 405 | 426) => CauseCase::RequestsMisdirected,
         Some(413) => CauseCase::RequestsTooLarge,

@@ -68,7 +68,7 @@ causes! {
     JoinAddress "join" { JoinAddress "", JoinAddressDiffers "/differs" }
     Requests "requests" {
         Requests "", RequestsUnanswered "/unanswered", RequestsUnavailable "/unavailable", RequestsSlow "/slow",
-        RequestsLimited "/limited", RequestsDenied "/denied", RequestsMisdirected "/misdirected",
-        RequestsTooLarge "/too-large", RequestsInvalid "/invalid"
+        RequestsLimited "/limited", RequestsDenied "/denied", RequestsDeniedQueries "/denied-queries",
+        RequestsMisdirected "/misdirected", RequestsTooLarge "/too-large", RequestsInvalid "/invalid"
     }
 }

@@ -240,7 +240,7 @@ fn losses_from_own_log(
             && !run.started_at.is_some_and(|start| reports.only_concern_predecessor(start))
             && let Some(noticed_at) =
                 noticed_at.filter(|time| file_continues || time.seconds_since(end) < DETECTION_SECS)
-            && analysis.totals.last > Some(end.plus_secs(reports.required_silence_secs(run, end)))
+            && analysis.loki_log_end() > Some(end.plus_secs(reports.required_silence_secs(run, end)))
         {
             // It takes a while until a member is declared dead, so its last line is closer to the real time
             // of the loss.

@@ -67,6 +67,6 @@ pub(super) fn find_causes(analysis: &LogAnalysis<'_>) -> Vec<Cause> {
         causes.extend(too_few_ingesters::find_cause(analysis, &impact));
     }
     let has_other_cause = causes.iter().any(|cause| cause.incident.verdict() == Verdict::Act);
-    causes.extend(failed_requests::find_cause(analysis, has_other_cause));
+    causes.extend(failed_requests::find_causes(analysis, has_other_cause));
     causes
 }

@@ -6,18 +6,15 @@ use ringside_engine::base::sort;
 use ringside_engine::loki::service::describe_failures;
 
 use crate::logs::analysis::LogAnalysis;
-use crate::logs::analysis::line_facts::{FailureWindow, MIN_FREQUENT_FAILURES, WINDOW_GAP_SECS};
+use crate::logs::analysis::line_facts::{MIN_FREQUENT_FAILURES, WINDOW_GAP_SECS};
 use crate::logs::analysis::process::ProcessRun;
-use crate::logs::analysis::requests::CLIENT_QUIET_SECS;
+use crate::logs::analysis::spans::Span;
 use crate::logs::catalogue::placeholders::Tense;
 use crate::logs::catalogue::{FailureEffect, LifecycleMark};
-use crate::logs::parse::request::Reporter;
 use crate::logs::timestamp::{LogTime, earliest};
 
-/// Failures count as over once the process has run for this long without another one. If they were frequent,
-/// a shorter time is enough, down to `MIN_QUIET_SECS`.
-const MAX_QUIET_SECS: i64 = 60;
-const MIN_QUIET_SECS: i64 = 15;
+/// Pushes and queries that begin to fail within this time of each other are described together.
+const SAME_START_SECS: i64 = 60;
 
 /// Processes that stop within this time of each other were stopped together.
 const SHUTDOWN_WINDOW_SECS: i64 = 30;
@@ -29,7 +26,7 @@ const CAUSE_LAG_SECS: i64 = 10;
 #[derive(Debug, Clone, Copy)]
 struct ObservedFailure {
     effect: FailureEffect,
-    window: FailureWindow,
+    window: Span,
     is_ongoing: bool,
 }
 
@@ -63,14 +60,18 @@ impl UserImpact {
             // A process that has joined other members since the failures has a different view of the ring, so
             // those failures are over.
             let joined_at = analysis.processes[process as usize].last_joined_at();
-            // A client waits for minutes between two retries.
-            let is_client = analysis.requests.has_reporter(process, Reporter::Client);
-            for &window in windows.iter().filter(|it| shutdown_at.is_none_or(|time| it.first_time < time)) {
-                let quiet_secs = if is_client { CLIENT_QUIET_SECS } else { quiet_secs(&window) };
-                let is_ongoing =
-                    end < Some(window.last_time.plus_secs(quiet_secs)) && joined_at < Some(window.last_time);
+            let recovery = analysis.recovery(process, effect.request_kind());
+            let mut outages =
+                recovery.join(windows.iter().filter(|it| shutdown_at.is_none() || it.first < shutdown_at));
+            if let Some(window) = outages.pop() {
+                let is_ongoing = !recovery.has_ended_by(window, end) && joined_at < window.last;
                 failures.push(ObservedFailure { effect, window, is_ongoing });
             }
+            failures.extend(outages.into_iter().map(|window| ObservedFailure {
+                effect,
+                window,
+                is_ongoing: false,
+            }));
         }
         let untimed = analysis.observations.untimed_failures.iter().copied();
         let untimed_effects = untimed.filter(|effect| !ends_with_join(analysis, *effect)).collect();
@@ -92,7 +93,7 @@ impl UserImpact {
 
     /// Whether any push or query failed after `since`.
     pub(super) fn failed_since(&self, since: Option<LogTime>) -> bool {
-        self.user_facing_failures().any(|failure| Some(failure.window.last_time) >= since)
+        self.user_facing_failures().any(|failure| failure.window.last >= since)
     }
 
     /// If failures with this effect are ongoing, returns when they began. The inner value is `None` if no
@@ -100,7 +101,7 @@ impl UserImpact {
     pub(super) fn ongoing_since(&self, effect: FailureEffect) -> Option<Option<LogTime>> {
         let failures = self.failures.iter().filter(|failure| failure.effect == effect);
         let is_ongoing = failures.clone().any(|failure| failure.is_ongoing);
-        let first = failures.map(|failure| failure.window.first_time).min().filter(|_| is_ongoing);
+        let first = failures.filter_map(|failure| failure.window.first).min().filter(|_| is_ongoing);
         first.map(Some).or_else(|| self.untimed_effects.contains(&effect).then_some(None))
     }
 
@@ -110,7 +111,7 @@ impl UserImpact {
     }
 
     pub(super) fn last_failure_at(&self) -> Option<LogTime> {
-        self.user_facing_failures().map(|failure| failure.window.last_time).max()
+        self.user_facing_failures().filter_map(|failure| failure.window.last).max()
     }
 
     fn user_facing_failures(&self) -> impl Iterator<Item = &ObservedFailure> {
@@ -132,19 +133,21 @@ impl UserImpact {
     /// if there is none.
     pub(crate) fn describe(&self, since: Option<LogTime>) -> String {
         let summarize = |effect: FailureEffect| {
-            let recent = self.failures.iter().filter(|failure| Some(failure.window.last_time) >= since);
+            let recent = self.failures.iter().filter(|failure| failure.window.last >= since);
             let mut matching: Vec<_> = recent.filter(|failure| failure.effect == effect).collect();
-            sort::by_key(&mut matching, |failure| (failure.is_ongoing, failure.window.last_time));
+            sort::by_key(&mut matching, |failure| (failure.is_ongoing, failure.window.last));
             // Between rare failures, there may just have been no requests.
             let is_rare = matching.iter().all(|failure| failure.window.count < MIN_FREQUENT_FAILURES);
             let ObservedFailure { mut window, is_ongoing, .. } = *matching.pop()?;
             for earlier in matching.iter().rev() {
-                if !window.try_merge(&earlier.window, if is_rare { i64::MAX } else { WINDOW_GAP_SECS }) {
+                if is_rare {
+                    window.merge(earlier.window);
+                } else if !window.try_merge(earlier.window, WINDOW_GAP_SECS) {
                     break;
                 }
             }
             let tense = if is_ongoing { Tense::Present } else { Tense::Past };
-            Some(FailurePeriod { tense, first: window.first_time, last: window.last_time })
+            Some(FailurePeriod { tense, first: window.first?, last: window.last? })
         };
         let effects = [FailureEffect::PushesFail, FailureEffect::QueriesFail];
         match effects.map(summarize) {
@@ -152,8 +155,20 @@ impl UserImpact {
                 let [pushes, queries] = effects.map(|effect| self.untimed_effects.contains(&effect));
                 describe_failures(pushes, queries).to_owned()
             }
-            [pushes, queries] => describe_periods(pushes, queries),
+            [pushes, queries] => {
+                let start = pushes.into_iter().chain(queries).map(|period| period.first).min();
+                describe_periods(pushes, queries)
+                    + &self.describe_longest_between(since, start).unwrap_or_default()
+            }
         }
+    }
+
+    /// Keeps an outage in the answer although other requests failed later.
+    fn describe_longest_between(&self, since: Option<LogTime>, end: Option<LogTime>) -> Option<String> {
+        let windows = self.user_facing_failures().map(|failure| failure.window);
+        let earlier = windows.filter(|it| since <= it.last && it.last < end && it.secs() >= WINDOW_GAP_SECS);
+        let Span { first, last, .. } = earlier.max_by_key(|window| (window.secs(), window.last))?;
+        Some(format!(", after an outage from {} to {}", first?.time_of_day(), last?.time_of_day()))
     }
 }
 
@@ -180,7 +195,7 @@ impl FailurePeriod {
 pub(crate) fn describe_periods(pushes: Option<FailurePeriod>, queries: Option<FailurePeriod>) -> String {
     match (pushes, queries) {
         (Some(push), Some(query))
-            if push.tense == query.tense && push.first.seconds_since(query.first).abs() < MAX_QUIET_SECS =>
+            if push.tense == query.tense && push.first.seconds_since(query.first).abs() < SAME_START_SECS =>
         {
             let both =
                 FailurePeriod { first: push.first.min(query.first), last: push.last.max(query.last), ..push };
@@ -210,17 +225,6 @@ fn ends_with_join(analysis: &LogAnalysis<'_>, effect: FailureEffect) -> bool {
         && failures.all(|group| join_positions.get(&group.key.process) > Some(&group.last_position))
 }
 
-/// Returns how many seconds must pass without a failure before a window of failures counts as over.
-fn quiet_secs(window: &FailureWindow) -> i64 {
-    match window.count {
-        MIN_FREQUENT_FAILURES.. => {
-            let mean_gap = window.last_time.seconds_since(window.first_time) / (window.count as i64 - 1);
-            (4 * mean_gap).clamp(MIN_QUIET_SECS, MAX_QUIET_SECS)
-        }
-        _ => MAX_QUIET_SECS,
-    }
-}
-
 const fn is_user_facing(effect: FailureEffect) -> bool {
-    matches!(effect, FailureEffect::PushesFail | FailureEffect::QueriesFail)
+    effect.request_kind().is_some()
 }

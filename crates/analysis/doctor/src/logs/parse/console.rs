@@ -63,6 +63,19 @@ pub(crate) fn otel_to_json(text: &str) -> Option<String> {
     ))
 }
 
+/// Whether a text begins like a line of the OpenTelemetry Collector. Its tabs may still be escaped.
+pub(super) fn is_otel_line(text: &str) -> bool {
+    text.starts_with(|c: char| c.is_ascii_digit())
+        && text.contains(".go:")
+        && otel_to_json(&text.replacen("\\t", "\t", 3)).is_some()
+}
+
+/// Where such a line begins, after a prefix.
+pub(super) fn find_otel_start(text: &str) -> Option<usize> {
+    let start = text.split_once('\t')?.0.rfind(' ')? + 1;
+    is_otel_line(&text[start..]).then_some(start)
+}
+
 fn split_first_word(text: &str) -> Option<(&str, &str)> {
     let (word, rest) = text.split_at(memchr::memchr2(b'\t', b' ', text.as_bytes())?);
     Some((word, rest.trim_start()))

@@ -11,7 +11,7 @@ use serde_json::{Map, Value};
 
 use super::fields::LogFields;
 use super::labels::{LINE_KEYS, NAMESPACE_LABELS, POD_LABELS, find_label, find_log_line, split_label_set};
-use super::{console, windows};
+use super::{console, plain, windows};
 use crate::logs::timestamp::LogTime;
 
 /// A line without the wrapper of Docker, containerd, journald or the like.
@@ -194,6 +194,11 @@ fn prefix_len(text: &str) -> usize {
         return word.len() + 1;
     }
     let start = structured_start_offset(text);
+    // Lines in other formats may have JSON or fields further on.
+    let before = if start > 0 { &text[..start] } else { text };
+    if let Some(earlier_start) = plain::find_start(before).or_else(|| console::find_otel_start(before)) {
+        return earlier_start;
+    }
     if start > 0 {
         return start;
     }

@@ -4,6 +4,8 @@
 use memchr::memmem;
 use serde_json::{Map, Value};
 
+use super::{console, plain};
+
 /// Labels that may hold the name of the pod, from the most specific to the least.
 pub(crate) const POD_LABELS: [&str; 13] = [
     "pod",
@@ -30,10 +32,13 @@ pub(super) const LINE_KEYS: [&str; 7] = ["line", "log", "MESSAGE", "body", "mess
 
 const MAX_LABEL_BYTES: usize = 253;
 
-/// Whether a text has a level and a message, in logfmt or JSON. Its quotes may still be escaped.
+/// Whether a text has a level and a message, or is a line of a gateway or a client. Its quotes may still be escaped.
 pub(super) fn is_log_line(text: &[u8]) -> bool {
     let has = |part: &str| memmem::find(text, part.as_bytes()).is_some();
-    text.len() >= "level=x msg=x".len() && (has("level=") && has("msg=") || has("\"level") && has("\"msg"))
+    let has_other_format =
+        || str::from_utf8(text).is_ok_and(|it| plain::is_line(it) || console::is_otel_line(it));
+    text.len() >= "level=x msg=x".len()
+        && (has("level=") && has("msg=") || has("\"level") && has("\"msg") || has_other_format())
 }
 
 /// Returns the first log line in the values of an object, at any depth.

@@ -18,11 +18,32 @@ pub(super) struct PlainLine<'l> {
     pub(super) pairs: Vec<(&'static str, Cow<'l, str>)>,
 }
 
-/// The time of an access log has to begin within this many bytes, after the client's address and any prefix.
+/// The time has to begin within this many bytes, after any prefix and a client's address.
 const MAX_PREFIX_BYTES: usize = 300;
 
 pub(super) fn parse(line: &str) -> Option<PlainLine<'_>> {
     parse_fluent_bit(line).or_else(|| parse_nginx_error(line)).or_else(|| parse_access(line))
+}
+
+/// Where a line of Fluent Bit or an error of nginx begins, after any prefix.
+pub(super) fn find_start(text: &str) -> Option<usize> {
+    let date = find_slashed_date(text.as_bytes())?;
+    let bracket = date.checked_sub(1).filter(|it| text.get(*it..).and_then(parse_fluent_bit).is_some());
+    bracket.or_else(|| text.get(date..).and_then(parse_nginx_error).map(|_| date))
+}
+
+/// Whether a text has one of these formats. Its quotes may still be escaped.
+pub(super) fn is_line(text: &str) -> bool {
+    find_start(text).is_some() || split_at_access_time(text).is_some_and(|(_, rest)| rest.contains(" HTTP/"))
+}
+
+/// The offset of `2026/03/02 10:10:00`, if that is near the start.
+pub(crate) fn find_slashed_date(line: &[u8]) -> Option<usize> {
+    let prefix = &line[..line.len().min(MAX_PREFIX_BYTES)];
+    memchr::memchr_iter(b'/', prefix).filter_map(|slash| slash.checked_sub(4)).find(|start| {
+        let date = prefix.get(*start..start + 19);
+        date.is_some_and(|it| it[0].is_ascii_digit() && [it[7], it[10], it[13], it[16]] == *b"/ ::")
+    })
 }
 
 /// `[2026/03/02 10:10:00] [error] [output:loki:loki.0] loki:3100, HTTP status=429 BODY`
@@ -67,11 +88,7 @@ fn parse_nginx_error(line: &str) -> Option<PlainLine<'_>> {
 /// `10.2.0.4 - - [02/Mar/2026:10:10:00 +0000]  204 "POST /path HTTP/1.1" …`. The usual format has the status after
 /// the request.
 fn parse_access(line: &str) -> Option<PlainLine<'_>> {
-    let mut brackets = line[..line.floor_char_boundary(MAX_PREFIX_BYTES)].match_indices('[');
-    let (time, rest) = brackets.find_map(|(offset, _)| {
-        let (time, rest) = line[offset + 1..].split_at_checked(26)?;
-        Some((parse_access_time(time)?, rest.strip_prefix(']')?))
-    })?;
+    let (time, rest) = split_at_access_time(line)?;
     let (before, rest) = rest.split_once('"')?;
     let (request, after) = rest.split_once('"')?;
     let status = before.split_whitespace().chain(after.split_whitespace()).next()?;
@@ -80,6 +97,14 @@ fn parse_access(line: &str) -> Option<PlainLine<'_>> {
     let pairs =
         vec![("level", "info".into()), ("path", read_path(request)?.into()), ("status", status.into())];
     Some(PlainLine { format: PlainFormat::Access, time, pairs })
+}
+
+fn split_at_access_time(line: &str) -> Option<(LogTime, &str)> {
+    let mut brackets = line[..line.floor_char_boundary(MAX_PREFIX_BYTES)].match_indices('[');
+    brackets.find_map(|(offset, _)| {
+        let (time, rest) = line[offset + 1..].split_at_checked(26)?;
+        Some((parse_access_time(time)?, rest.strip_prefix(']')?))
+    })
 }
 
 /// The path in `POST /path?query HTTP/1.1`.

@@ -30,6 +30,25 @@ pub(crate) struct LoggedRequest {
     pub(crate) is_given_up: bool,
 }
 
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Outcome {
+    Succeeded,
+    /// Another attempt may succeed.
+    Failed,
+    /// A push got a status after which clients don't retry.
+    Rejected,
+    /// The client says that it has dropped the lines.
+    GivenUp,
+    /// A query was cancelled or had no credentials, as happens now and then in any cluster.
+    UpToSender,
+}
+
+impl Outcome {
+    pub(crate) const fn is_loss(self) -> bool {
+        matches!(self, Self::Rejected | Self::GivenUp)
+    }
+}
+
 /// Only the start of a message is searched, because Loki ends it with all headers of the request.
 const MAX_MESSAGE_BYTES: usize = 2_000;
 
@@ -42,14 +61,34 @@ const CLIENT_WORDINGS: [(&str, &str); 3] = [
     ("HTTP ", "\": "),
 ];
 
+/// The ruler and the compactor serve these. Many clusters have no ruler, although Grafana asks for it.
+const SIDE_PATHS: [&str; 3] = ["/rules", "/alerts", "/delete"];
+
 impl RequestKind {
-    fn of_path(path: &str) -> Option<Self> {
-        if ["/api/v1/push", "/api/prom/push", "/otlp/v1/logs"].iter().any(|push| path.contains(push)) {
-            Some(Self::Push)
-        } else {
-            (path.contains("/api/v1/") || path.contains("/api/prom/")).then_some(Self::Query)
-        }
+    /// For a proxy, which may also serve other programs.
+    fn of_loki_path(path: &str) -> Option<Self> {
+        let is_of_loki = ["/loki/api/v1/", "/api/prom/", "/otlp/v1/logs"].iter().any(|it| path.contains(it));
+        is_of_loki.then(|| Self::of_own_path(path))?
     }
+
+    /// For the server's own log. Mimir and Cortex write the same lines as Loki, with other paths.
+    fn of_own_path(path: &str) -> Option<Self> {
+        let path = path.split('?').next()?;
+        if ["/api/v1/push", "/api/prom/push", "/otlp/v1/logs"].iter().any(|push| path.contains(push)) {
+            return Some(Self::Push);
+        }
+        let start = path.find("/api/v1/").map(|it| it + "/api/v1".len());
+        let endpoint = &path[start.or_else(|| Some(path.find("/api/prom/")? + "/api/prom".len()))?..];
+        (!SIDE_PATHS.iter().any(|side| endpoint.starts_with(side))).then_some(Self::Query)
+    }
+}
+
+/// Whether a client's line is about metrics or profiles, which go to another program than Loki.
+pub(crate) fn is_for_other_backend(fields: &LogFields<'_>) -> bool {
+    let component = fields.get("component_id").or_else(|| fields.get("component")).unwrap_or_default();
+    ["prometheus.remote_write", "prometheus.write", "pyroscope.write"]
+        .iter()
+        .any(|it| component.starts_with(it))
 }
 
 impl LoggedRequest {
@@ -67,19 +106,20 @@ impl LoggedRequest {
         let body = rest.split_once("Response: ").map_or("", |(_, body)| body);
         let body = body.split_once(" ws: ").map_or(body, |(body, _)| body);
         let error = body.trim_matches('"').trim_end_matches("\\n").to_owned();
-        let kind = RequestKind::of_path(path)?;
+        let kind = RequestKind::of_own_path(path)?;
         Some(Self { reporter: Reporter::Loki, kind, status: Some(status), error, is_given_up: false })
     }
 
-    /// Also returns the requests that succeeded, but not a query that its sender got wrong or gave up on.
+    /// Also returns the requests that succeeded, but not a query that its sender got wrong.
     pub(crate) fn of_gateway(fields: &LogFields<'_>) -> Option<Self> {
         let (status, error) = match fields.plain_format? {
             PlainFormat::Access => (Some(fields.get("status")?.parse().ok()?), ""),
             PlainFormat::NginxError if fields.level == Level::Error => (None, &*fields.msg),
             _ => return None,
         };
-        let kind = RequestKind::of_path(fields.get("path")?)?;
-        let is_senders_fault = kind == RequestKind::Query && matches!(status, Some(400..=428 | 430..=499));
+        let kind = RequestKind::of_loki_path(fields.get("path")?)?;
+        let is_senders_fault =
+            kind == RequestKind::Query && matches!(status, Some(400 | 402..=428 | 430..=498));
         let request =
             Self { reporter: Reporter::Gateway, kind, status, error: error.into(), is_given_up: false };
         (!is_senders_fault).then_some(request)
@@ -117,17 +157,18 @@ impl LoggedRequest {
         })
     }
 
-    pub(crate) fn has_succeeded(&self) -> bool {
-        self.status.is_some_and(|status| status < 300)
+    pub(crate) const fn outcome(&self) -> Outcome {
+        match (self.kind, self.status) {
+            _ if self.is_given_up => Outcome::GivenUp,
+            (_, Some(..300)) => Outcome::Succeeded,
+            (RequestKind::Query, Some(401 | 499)) => Outcome::UpToSender,
+            (RequestKind::Push, Some(300..=407 | 409..=428 | 430..=498)) => Outcome::Rejected,
+            _ => Outcome::Failed,
+        }
     }
 
     pub(crate) fn is_server_error(&self) -> bool {
         self.status >= Some(500)
-    }
-
-    /// Whether no retry will deliver these lines.
-    pub(crate) fn is_final(&self) -> bool {
-        self.is_given_up || matches!(self.status, Some(300..=407 | 409..=428 | 430..=498))
     }
 
     /// The line that Loki writes for such a request. The catalogue knows the errors in that form.

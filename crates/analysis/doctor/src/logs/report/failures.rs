@@ -25,9 +25,10 @@ pub(crate) fn find_recent_failures(analysis: &LogAnalysis<'_>) -> Vec<RecentFail
     let mut record = |failure, time_range| ranges_by_failure.entry(failure).or_default().push(time_range);
     let impact = UserImpact::from_analysis(analysis);
     let failed_requests = analysis.observations.failed_requests.iter();
-    for (effect, time_range) in failed_requests.filter(|(effect, _)| !impact.has_ended(analysis, **effect)) {
+    for (effect, spans) in failed_requests.filter(|(effect, _)| !impact.has_ended(analysis, **effect)) {
         let is_push = *effect == FailureEffect::PushesFail;
-        record(if is_push { LoggedFailure::Pushes } else { LoggedFailure::Queries }, *time_range);
+        let failure = if is_push { LoggedFailure::Pushes } else { LoggedFailure::Queries };
+        spans.iter().for_each(|span| record(failure.clone(), (span.first, span.last)));
     }
     for ((_, host), instance) in
         analysis.observations.unhealthy_instances.iter().filter(|(_, instance)| instance.in_ingester_ring)

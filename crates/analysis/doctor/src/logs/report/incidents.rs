@@ -12,6 +12,7 @@ use super::{commands, failures, retries, wording};
 use crate::logs::analysis::LogAnalysis;
 use crate::logs::analysis::groups::LineGroup;
 use crate::logs::analysis::merge::merge_processes;
+use crate::logs::analysis::outages::find_outages;
 use crate::logs::analysis::process::host_of;
 use crate::logs::analysis::rating::{GroupRating, LineVerdicts, rate_group};
 use crate::logs::catalogue::{Catalogue, EntryRole, LifecycleMark, Rating};
@@ -73,6 +74,7 @@ type RatedGroup<'a> = (&'a LineGroup, GroupRating);
 pub(crate) fn summarize(mut analysis: LogAnalysis<'_>) -> (commands::DraftReport, LineVerdicts) {
     analysis.mask_secrets();
     merge_processes(&mut analysis);
+    analysis.outages = find_outages(&analysis);
     let groups: Vec<_> =
         analysis.groups.all.iter().map(|group| (group, rate_group(&analysis, group))).collect();
     let (recognised, inherited_verdicts) = collect_messages(&analysis, &groups);

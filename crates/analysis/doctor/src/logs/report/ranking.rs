@@ -46,6 +46,11 @@ impl Candidate {
         self.entry().is_some_and(|entry| Catalogue::embedded().effect(entry).is_some())
     }
 
+    /// Whether its own text says what the failed queries in the log mean.
+    const fn accounts_for_failed_queries(&self) -> bool {
+        matches!(self, Self::Message { rule: Some(rule), .. } if rule.when.queries_fail)
+    }
+
     fn sort_key(&self) -> impl Ord + use<> {
         let incident = self.incident();
         let urgency =
@@ -133,6 +138,7 @@ impl Ranking {
     pub(super) fn word(self, analysis: &LogAnalysis<'_>) -> Vec<DraftIncident> {
         let mut drafts = Vec::new();
         for (root, symptoms) in self.0 {
+            let has_own_consequence = root.accounts_for_failed_queries();
             let mut draft = root.word(analysis);
             let incident = &mut draft.incident;
             for symptom in symptoms {
@@ -146,7 +152,11 @@ impl Ranking {
                     "" => "No push or query failed because of it, as far as these logs show.".to_owned(),
                     consequence => format!("{}.", capitalize(consequence)),
                 };
-            } else if drafts.is_empty() && !incident.routine && !is_request_failure(&incident.id) {
+            } else if drafts.is_empty()
+                && !incident.routine
+                && !has_own_consequence
+                && !is_request_failure(&incident.id)
+            {
                 let explains_requests = incident.symptoms.iter().any(|it| is_request_failure(&it.id));
                 let since = incident.first.filter(|_| !explains_requests);
                 let since = since.map(|time| time.plus_secs(-CAUSE_LAG_SECS));

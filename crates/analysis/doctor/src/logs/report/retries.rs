@@ -1,60 +1,69 @@
-//! Adds what only a client's log shows: whether it still retries, or has dropped its lines.
+//! Adds what only a client's log shows: whether its retries go on, and whether it has dropped lines.
 
-use ringside_engine::base::text::join_sentences;
+use ringside_engine::base::sort;
 use ringside_finding::Verdict;
 
 use crate::logs::analysis::LogAnalysis;
-use crate::logs::analysis::groups::LineGroup;
+use crate::logs::analysis::groups::{Delivery, LineGroup};
 use crate::logs::analysis::rating::GroupRating;
 use crate::logs::catalogue::{Catalogue, EntryRole, Rating};
-use crate::logs::cause::DraftIncident;
+use crate::logs::cause::{CauseKind, DraftIncident};
 use crate::logs::model::Incident;
+use crate::logs::parse::request::Outcome;
 
-const UNTIL: &str = "a retry succeeds. If the retries go on for a minute, check again with the new lines";
-const NOTHING_LOST: &str = "The client retries, so nothing is lost yet.";
 const LASTING: &str =
     "Its retries have failed for more than a minute. A client drops its lines once it runs out of retries.";
+const OVER: &str = "Its retries went on for minutes, and have stopped. Lines may be missing from that time.";
+const DROPPED_EARLIER: &str = "The client retries, but it has already dropped other lines.";
 
 pub(super) fn add_to(
     drafts: &mut [DraftIncident],
     analysis: &LogAnalysis<'_>,
     groups: &[(&LineGroup, GroupRating)],
 ) {
-    let outer =
-        groups.iter().filter(|(group, rated)| !group.key.is_inner && rated.rating != Rating::Harmless);
-    let ratings: Vec<_> = outer.map(|(group, rated)| group.key.delivery.map(|_| rated.rating)).collect();
-    let has_only_brief_retries = !ratings.is_empty() && ratings.iter().all(|it| *it == Some(Rating::Wait));
-    let has_given_up = analysis.requests.series.values().any(|series| series.is_given_up);
+    let has_loss = groups.iter().any(|(group, _)| group.key.delivery == Some(Delivery::Dropped));
+    let has_given_up = analysis.requests.series.keys().any(|key| key.outcome == Outcome::GivenUp);
 
-    for (index, DraftIncident { incident, .. }) in drafts.iter_mut().enumerate() {
-        match rating_as_client(&incident.id) {
-            Some(Rating::Wait) if incident.verdict() == Verdict::Act => LASTING.clone_into(&mut incident.why),
-            Some(_) => {}
-            // A cause only follows from the error, and knows nothing of the retries.
-            None if has_only_brief_retries && incident.verdict() != Verdict::Harmless => calm(incident),
-            None if has_given_up && index == 0 && has_client_lines(incident) => {
-                let separator = if incident.consequence.is_empty() { "" } else { ", and " };
-                incident.consequence += &format!("{separator}a client has dropped lines");
+    for DraftIncident { incident, .. } in drafts.iter_mut() {
+        let own_rating = rating_as_client(&incident.id);
+        let lists_drop = client_ratings(incident).any(|rating| rating == Rating::Act);
+        match (own_rating, incident.verdict()) {
+            (Some(Rating::Wait), Verdict::Act) => LASTING.clone_into(&mut incident.why),
+            (Some(Rating::Wait), Verdict::CantTell) => OVER.clone_into(&mut incident.why),
+            _ => {}
+        }
+        if own_rating.is_none() && has_given_up && lists_drop {
+            let separator = if incident.consequence.is_empty() { "" } else { ", and " };
+            incident.consequence += &format!("{separator}a client has dropped lines");
+        }
+
+        // No wait brings dropped lines back, whatever has become of their cause.
+        let is_about_delivery = own_rating.is_some()
+            || client_ratings(incident).next().is_some()
+            || CauseKind::of(incident) == Some(CauseKind::Requests);
+        let is_too_calm = match incident.verdict() {
+            Verdict::Wait => has_loss && is_about_delivery,
+            Verdict::Harmless => lists_drop,
+            _ => false,
+        };
+        if is_too_calm {
+            incident.verdict = Verdict::CantTell.into();
+            (incident.until, incident.waits_for_rings) = (None, false);
+            if own_rating.is_some() {
+                DROPPED_EARLIER.clone_into(&mut incident.why);
             }
-            None => {}
         }
     }
+    sort::by_key(drafts, |draft| draft.incident.verdict());
 }
 
-/// `None` unless the entry is a client's wording.
+/// `None` unless the entry is a client's wording. Those for a drop have the rating `Act`.
 fn rating_as_client(id: &str) -> Option<Rating> {
     let catalogue = Catalogue::embedded();
     let index = catalogue.index_of(id).filter(|_| catalogue.has_role(id, EntryRole::Client))?;
     Some(catalogue.entries[index].verdict)
 }
 
-fn has_client_lines(incident: &Incident) -> bool {
-    incident.reasons.iter().chain(&incident.symptoms).any(|lines| rating_as_client(&lines.id).is_some())
-}
-
-fn calm(incident: &mut Incident) {
-    incident.verdict = incident.verdict().at_most(Verdict::Wait).into();
-    incident.why = join_sentences([&*incident.why, NOTHING_LOST]);
-    incident.until = Some(UNTIL.to_owned());
-    incident.waits_for_rings = false;
+fn client_ratings(incident: &Incident) -> impl Iterator<Item = Rating> {
+    incident.reasons.iter().chain(&incident.symptoms).filter_map(|lines| rating_as_client(&lines.id))
 }
