@@ -32,7 +32,7 @@ impl ClusterInputs<'_> {
             pages.others.retain(|ring| !kinds.contains(&ring.kind));
             // An ingester gossips for as long as it has an entry.
             pages.ring.take_if(|ring| {
-                has_ring && !ring.desc.ingesters.contains_key(&*process.name) && has_dead(ring)
+                has_ring && !ring.desc.ingesters.contains_key(&process.name) && has_dead(ring)
             });
         }
     }
