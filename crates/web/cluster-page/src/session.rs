@@ -21,7 +21,7 @@ use ringside_cluster::follow::FollowedCluster;
 use ringside_cluster::history::RingFrame;
 use ringside_cluster::poller::Poller;
 use ringside_cluster::settings::RingSettings;
-use ringside_cluster::watch::{Source, max_heartbeat_gap_for, time_range};
+use ringside_cluster::watch::{Source, SourceKind, max_heartbeat_gap_for, time_range};
 use ringside_components::page::PageContext;
 use ringside_config::release::grouping::layer_rank;
 use ringside_config::setup::{Setup, SetupFile, read_setup};

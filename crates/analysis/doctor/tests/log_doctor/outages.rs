@@ -22,7 +22,7 @@ fn analyze_files(files: &[(&str, &str)]) -> LogReport {
 fn fluent_bit_drop(seconds: u32, output: &str) -> String {
     let clock = clock(seconds);
     format!(
-        "[2026/03/02 {clock}] [error] [engine] chunk '1.flb' cannot be retried: task_id=0, input=tail.0 > output={output}\n"
+        "[2026/03/02 {clock}] [error] [engine] chunk '1.flb' cannot be retried: task_id=0 > output={output}\n"
     )
 }
 

@@ -55,7 +55,7 @@ pub(crate) fn rate_group(analysis: &LogAnalysis<'_>, group: &LineGroup) -> Group
     let context = GroupContext { analysis, group, run: analysis.run_of(group) };
     let mut rules = catalogue.rules(group.key.entry as usize).enumerate();
     let rule = rules.find(|(rule_index, rule)| context.satisfies(*rule_index, rule));
-    // An error of Loki is rated by its own rules, whoever logs it, unless the client drops the lines.
+    // An error of Loki is rated by its own rules in any log, unless the client drops the lines.
     let is_dropped = group.key.delivery == Some(Delivery::Dropped);
     if (is_dropped || group.has_role(EntryRole::Client))
         && let Some(outage) = client_outage(analysis, group)
