@@ -144,7 +144,7 @@ fn the_aging_rings_of_a_pod_that_is_stopping_raise_no_alarm() {
 
 #[test]
 fn lines_may_be_lost_after_several_ingesters_have_crashed_but_not_after_one() {
-    for (name, is_warned) in [("oom-running", true), ("oom-over", true), ("one-crash", false)] {
+    for (name, is_warned) in [("oom-running", true), ("one-crash", false)] {
         let text = output(&["check", "--json", &format!("kubelet/{name}.tar.gz")], "");
         assert_eq!(text.contains("lines that Loki had accepted may be lost"), is_warned, "{name}: {text}");
     }

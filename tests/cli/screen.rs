@@ -221,9 +221,9 @@ fn a_plan_and_a_comparison_fit_one_screen_with_the_verdict_and_what_changed() {
 #[test]
 fn check_shows_the_verdict_the_first_step_and_its_warning_on_one_screen() {
     for (archive, step, warning) in [
-        ("kubelet/oom-running", "1. Give", "A restart deletes"),
+        ("kubelet/oom-running", "2. Give", "A restart deletes"),
         ("kubelet/oom-fix-waits", "1. Delete", "keep their volume claims"),
-        ("two-killed", "1. Give", "A restart deletes"),
+        ("two-killed", "2. Give", "A restart deletes"),
     ] {
         let arguments = format!("check tests/fixtures/chart-outages/{archive}.tar.gz");
         let lines = without_colours(&show(&arguments, "", 80));

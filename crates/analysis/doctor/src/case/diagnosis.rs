@@ -21,7 +21,7 @@ use crate::rings::conclusion::{Conclusion, conclude};
 use crate::rings::facts::names::PodNames;
 use crate::rings::facts::overview::ClusterEvidence;
 use crate::rings::facts::recent_logs::wrong_join_address;
-use crate::rings::repair::WholeRing;
+use crate::rings::facts::whole_ring::WholeRing;
 use crate::rings::{ClusterDiagnosis, Finding, ProcessEvidence, RingAssumptions};
 use crate::runbook::Steps;
 
@@ -88,13 +88,13 @@ pub(super) fn check_all(
     let share = |finding: &ConfigFinding| share_in(finding.rule, symptom?);
     // A cause comes before its symptom. Running processes with different labels can't share a ring.
     let put_cause_first = |finding: &ConfigFinding, diagnostic: &mut Diagnostic<'_>| {
-        if are_running && finding.rule == "FILES-LABEL" || share(finding).is_some() {
-            diagnostic.stage = Stage::RootCause;
-        }
         if let Some(symptom) = symptom
             && share(finding).is_some()
         {
-            diagnostic.verdict = diagnostic.verdict.min(symptom.verdict());
+            (diagnostic.stage, diagnostic.verdict) =
+                (Stage::RootCause, diagnostic.verdict.min(symptom.verdict()));
+        } else if are_running && finding.rule == "FILES-LABEL" {
+            diagnostic.stage = Stage::RootCause;
         }
     };
 

@@ -3,11 +3,10 @@
 use std::collections::BTreeSet;
 
 use ringside_cluster::endpoints::ring::RingPage;
-use ringside_engine::dskit::ring::DisplayedState;
 
 use super::ClusterInputs;
 use crate::rings::ProcessEvidence;
-use crate::rings::repair::{EarlierRing, shows_as_back};
+use crate::rings::facts::earlier_ring::{EarlierRing, shows_as_back};
 use crate::role;
 
 impl ClusterInputs<'_> {
@@ -32,7 +31,9 @@ impl ClusterInputs<'_> {
             pages.others.retain(|ring| !kinds.contains(&ring.kind));
             // An ingester gossips for as long as it has an entry.
             pages.ring.take_if(|ring| {
-                has_ring && !ring.desc.ingesters.contains_key(&process.name) && has_dead(ring)
+                has_ring
+                    && !ring.desc.ingesters.contains_key(&process.name)
+                    && EarlierRing::of(ring).is_some_and(|it| it.has_fault)
             });
         }
     }
@@ -56,10 +57,6 @@ impl ClusterInputs<'_> {
         });
         self.census.earlier_ring = earlier;
     }
-}
-
-fn has_dead(ring: &RingPage) -> bool {
-    ring.desc.ingesters.keys().any(|id| ring.shown_state(id) == DisplayedState::Unhealthy)
 }
 
 /// The rings of two pods are there to be compared.

@@ -82,11 +82,12 @@ fn missing_component<'a>(evidence: &'a ClusterEvidence<'a>) -> Option<Diagnostic
     }))
 }
 
-/// The chart names the workloads of simple scalable mode alike, so `loki-write` goes with `loki-read`.
+/// The chart names the workloads of simple scalable mode alike, so `loki-write` and `loki-backend` go with `loki-read`.
 fn missing_read_deployment(census: &PodCensus) -> Option<String> {
     let release = census.replicas.keys().find_map(|set| set.strip_suffix("write"))?;
     let name = format!("{release}read");
-    (!census.replicas.contains_key(&name)).then_some(name)
+    (census.replicas.contains_key(&format!("{release}backend")) && !census.replicas.contains_key(&name))
+        .then_some(name)
 }
 
 fn no_read_pods<'a>(deployment: String) -> Diagnostic<'a> {

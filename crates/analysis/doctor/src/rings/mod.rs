@@ -21,7 +21,7 @@ mod installation;
 pub(crate) mod membership;
 mod other_rings;
 mod pods;
-pub mod repair;
+mod repair;
 mod requests;
 mod runbook_evidence;
 #[cfg(test)]

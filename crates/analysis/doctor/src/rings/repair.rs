@@ -1,76 +1,13 @@
-//! Ends a failure with a newer healthy ring, and says whether a repair has worked. Rings and log lines are ordered by
-//! their own times. Only lines without a time go by when they were added.
+//! Finds a healthy ring that may end a failure, and says whether a repair has worked.
 
-use std::collections::BTreeSet;
-
-use ringside_cluster::endpoints::ring::RingPage;
-use ringside_cluster::history::RingFrame;
-use ringside_cluster::watch::Source;
-use ringside_engine::base::time::WallTime;
-use ringside_engine::dskit::ring::{DisplayedState, InstanceState, push_quorum};
+use ringside_engine::dskit::ring::{InstanceState, push_quorum};
 use ringside_finding::{Diagnostic, DiagnosticStep, FindingKind as Kind, Verdict};
 
 use super::facts::background::PodCensus;
 use super::facts::overview::ClusterEvidence;
-use super::facts::recent_logs::unix_secs;
-use super::requests::quorum::{is_about_missing_ingesters, is_about_quorum};
+use super::facts::whole_ring::WholeRing;
 use super::{ProcessEvidence, RingAssumptions, are_all_benign};
-use crate::logs::{Incident, LogReport, LogTime};
-use crate::role;
-
-/// A ring that could explain an error, and that newer rings have replaced.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct EarlierRing {
-    /// `None` if the user has only read the ring after the repair.
-    pub at: Option<WallTime>,
-    /// A ring of one shows no fault, although it may be too small.
-    pub has_fault: bool,
-}
-
-impl EarlierRing {
-    /// `None` if the ring explains no error.
-    pub fn of(ring: &RingPage) -> Option<Self> {
-        let has_fault =
-            ring.desc.ingesters.keys().any(|id| ring.shown_state(id) == DisplayedState::Unhealthy);
-        (has_fault || ring.desc.ingesters.len() == 1)
-            .then(|| Self { at: Some(ring.evaluation_time(None)), has_fault })
-    }
-
-    /// The last ring with an UNHEALTHY entry that a source has shown until `at`, and when the next answer arrived.
-    /// `None` while that ring is the latest.
-    pub fn watched(sources: &[&Source], at: WallTime) -> Option<(Self, WallTime)> {
-        let has_fault = |frame: &RingFrame| {
-            (0..frame.roster.entries().len()).any(|index| frame.state(index) == DisplayedState::Unhealthy)
-        };
-        let faults = sources.iter().filter(|source| !source.has_other_ring()).filter_map(|source| {
-            let mut next_at = None;
-            for frame in source.history.frames().rev().skip_while(|frame| frame.at > at) {
-                if has_fault(frame) {
-                    return Some((frame, next_at));
-                }
-                next_at = Some(frame.at);
-            }
-            None
-        });
-        let (frame, next_at) = faults.max_by_key(|(frame, _)| frame.at)?;
-        Some((Self { at: Some(frame.now()), has_fault: true }, next_at?))
-    }
-}
-
-/// Whether `ring` shows that the pod with this name is back.
-pub fn shows_as_back(ring: &RingPage, name: &str) -> bool {
-    ring.desc.ingesters.contains_key(name) && ring.shown_state(name) == DisplayedState::ACTIVE
-}
-
-/// All rings are the same, and have enough ingesters, which are all ACTIVE.
-pub(crate) struct WholeRing {
-    /// It ends the errors that were logged up to this time, in Unix seconds.
-    since: i64,
-    earlier: Option<EarlierRing>,
-    later_logs: BTreeSet<String>,
-    /// The pods that are known to share it.
-    members: BTreeSet<String>,
-}
+use crate::logs::Incident;
 
 impl WholeRing {
     pub(crate) fn of(
@@ -104,34 +41,6 @@ impl WholeRing {
         let ids = rings.instances.iter().map(|instance| instance.id.to_string());
         let members = ids.chain(rings.views.iter().map(|view| view.name.clone())).collect();
         Some(Self { since, earlier, later_logs: census.logs_after_rings.clone(), members })
-    }
-
-    /// A ring can't refute other errors, such as a rate limit.
-    pub(crate) fn ends(&self, incident: &Incident) -> bool {
-        if self.earlier.is_some() {
-            let is_older = match incident.last {
-                Some(last) => unix_secs(last) <= self.since,
-                None => incident.evidence.iter().all(|line| !self.later_logs.contains(&line.file)),
-            };
-            return is_older && is_about_missing_ingesters(incident);
-        }
-        // A pod that has a ring of its own goes on failing, however healthy this one is.
-        let is_shared = |pod: &String| !role::is_loki_pod_name(pod) || self.members.contains(pod);
-        is_about_quorum(incident)
-            && incident.last.is_some_and(|last| unix_secs(last) <= self.since)
-            && incident.pods.iter().all(is_shared)
-    }
-
-    /// `None` if the log stands as it is.
-    pub(crate) fn without_ended_failures(&self, log: &LogReport) -> Option<LogReport> {
-        let (ended, open): (Vec<_>, Vec<_>) = log.incidents.iter().partition(|incident| self.ends(incident));
-        // The failed requests of another urgent error are still unexplained.
-        if ended.is_empty() || open.iter().any(|incident| incident.verdict() == Verdict::Act) {
-            return None;
-        }
-        let is_later = |time: LogTime| unix_secs(time) > self.since;
-        let failing = log.failing.iter().filter(|failure| failure.last.is_some_and(is_later));
-        Some(LogReport { failing: failing.cloned().collect(), ..log.clone() })
     }
 }
 

@@ -6,8 +6,8 @@ use leptos::prelude::*;
 use ringside_browser::browser;
 use ringside_cluster::watch::SourceKind;
 use ringside_doctor::input::PASTE_NAME;
+use ringside_doctor::rings::facts::earlier_ring::{EarlierRing, shows_as_back};
 use ringside_doctor::rings::facts::gather;
-use ringside_doctor::rings::repair::{EarlierRing, shows_as_back};
 
 use crate::live::polling::format_coarse_age;
 use crate::session::ClusterSession;

@@ -5,9 +5,9 @@ use ringside_browser::browser;
 use ringside_cluster::watch::may_be_down;
 use ringside_doctor::rings::ProcessEvidence;
 use ringside_doctor::rings::facts::background::PodCensus;
+use ringside_doctor::rings::facts::earlier_ring::EarlierRing;
 use ringside_doctor::rings::facts::gather;
 use ringside_doctor::rings::facts::gather::MAX_PASTE_AGE;
-use ringside_doctor::rings::repair::EarlierRing;
 use ringside_engine::base::time::WallTime;
 
 #[derive(Default)]

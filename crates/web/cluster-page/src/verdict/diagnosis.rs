@@ -13,8 +13,8 @@ use ringside_doctor::case::assessment::{Assessment, UserChoices, majority_source
 use ringside_doctor::case::steady::SteadyVerdict;
 use ringside_doctor::case::{ClusterInputs, followed};
 use ringside_doctor::rings::facts::background::PodCensus;
+use ringside_doctor::rings::facts::earlier_ring::EarlierRing;
 use ringside_doctor::rings::facts::gather;
-use ringside_doctor::rings::repair::EarlierRing;
 use ringside_doctor::rings::{ProcessEvidence, RingAssumptions, detect_environment};
 use ringside_engine::base::go::duration;
 use ringside_engine::base::time::WallTime;

@@ -25,7 +25,7 @@ use serde::de::IgnoredAny;
 use super::watched::Watched;
 use crate::input::excerpt::Excerpt;
 use crate::input::file::is_named_like_log;
-use crate::rings::repair::EarlierRing;
+use crate::rings::facts::earlier_ring::EarlierRing;
 use crate::role;
 
 /// The command that printed a paste is looked for in this many lines at its top.

@@ -512,7 +512,7 @@ impl RingAssumptions {
         }
     }
 
-    /// The settings that are known, for a recording. A guess would look like a fact to whoever opens it.
+    /// The settings that are known, for a recording. A guess would look like a fact to the next reader.
     pub fn to_recorded(&self) -> RecordedSettings {
         let factor = u16::try_from(self.ring.replication_factor).ok().and_then(NonZeroU16::new);
         let defaults = Self::default();

@@ -7,7 +7,7 @@ pub(super) mod disk;
 pub(super) mod forget;
 mod losses;
 pub(super) mod partitions;
-pub(crate) mod quorum;
+pub(super) mod quorum;
 pub(super) mod service;
 mod undecided;
 pub(super) mod undelivered;

@@ -2,32 +2,11 @@
 
 use ringside_finding::{Diagnostic, DiagnosticStep, FindingKind as Kind, Verdict};
 
-use crate::logs::catalogue::Catalogue;
-use crate::logs::{CauseKind, ConfigClue, Incident};
+use crate::logs::Incident;
 use crate::rings::facts::overview::ClusterEvidence;
 use crate::rings::facts::recent_logs::unix_secs;
-use crate::runbook::{Case, Evidence, Runbook};
-
-/// Whether the incident's own message, or every reason that it gives, has such a runbook.
-fn has_runbook(incident: &Incident, predicate: fn(&Runbook) -> bool) -> bool {
-    let catalogue = Catalogue::embedded();
-    let matches = |id: &str| {
-        catalogue.index_of(id).and_then(|entry| catalogue.runbook_of(entry)).is_some_and(predicate)
-    };
-    matches(&incident.id) || !incident.reasons.is_empty() && incident.reasons.iter().all(|it| matches(&it.id))
-}
-
-/// Whether ingesters that are down would explain the incident.
-pub(crate) fn is_about_missing_ingesters(incident: &Incident) -> bool {
-    matches!(CauseKind::of(incident), Some(CauseKind::Lost | CauseKind::TooFew))
-        || has_runbook(incident, Runbook::is_about_missing_ingesters)
-}
-
-/// Whether the incident says that a ring had ingesters, but too few healthy ones.
-pub(crate) fn is_about_quorum(incident: &Incident) -> bool {
-    CauseKind::of(incident) == Some(CauseKind::TooFew) && incident.clue != Some(ConfigClue::EmptyRing)
-        || has_runbook(incident, Runbook::is_about_quorum)
-}
+use crate::rings::facts::whole_ring::is_about_quorum;
+use crate::runbook::{Case, Evidence};
 
 impl ClusterEvidence<'_> {
     /// The logs' most urgent error, if it is about a quorum, and no ingester that is down can explain it.

@@ -13,7 +13,7 @@ use crate::case::assessment::{Assessment, UserChoices};
 use crate::input::file;
 use crate::rings::Verdict;
 use crate::rings::facts::background::PodCensus;
-use crate::rings::repair::EarlierRing;
+use crate::rings::facts::earlier_ring::EarlierRing;
 use crate::runbook::Runbook;
 
 /// The recordings in which ingesters were killed, and didn't come back.
