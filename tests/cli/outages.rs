@@ -328,6 +328,14 @@ fn output_with_counts(archive: &str, counts: [(u32, u32); 2]) -> String {
 }
 
 #[test]
+fn a_hung_pod_gets_its_repair_even_if_failing_requests_have_the_headline() {
+    let text = output_with_counts("kubelet/hung-pod.tar.gz", [(16, 0), (2, 6)]);
+    let top = text.split("\nWhy\n").next().unwrap();
+
+    assert!(top.contains("1 of 3 ingesters") && top.contains("loki-write-1 --grace-period=10"), "{text}");
+}
+
+#[test]
 fn a_rollout_without_pushes_says_that_their_arrival_is_unconfirmed() {
     for (archive, verdict) in
         [("kubelet/rollout-starting.tar.gz", "WAIT"), ("kubelet/typo.tar.gz", "ACT NOW")]

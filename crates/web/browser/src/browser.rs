@@ -64,6 +64,13 @@ pub fn has_focus(id: &str) -> bool {
     focused_element().is_some_and(|focused| focused.id() == id)
 }
 
+/// Whether the user has clicked or typed on this page. Until then, browsers refuse to ask before it is left.
+pub fn has_been_used() -> bool {
+    let activation =
+        window().and_then(|window| Reflect::get(&window.navigator(), &"userActivation".into()).ok());
+    activation.and_then(|it| Reflect::get(&it, &"hasBeenActive".into()).ok()).is_some_and(|it| it.is_truthy())
+}
+
 /// Calls a method that `web_sys` doesn't offer; `None` if it is missing or throws.
 fn call_method(object: &JsValue, name: &str, argument: &JsValue) -> Option<JsValue> {
     Reflect::get(object, &name.into()).ok()?.dyn_into::<js_sys::Function>().ok()?.call1(object, argument).ok()

@@ -81,11 +81,7 @@ pub fn ClusterPage() -> impl IntoView {
     listen_on_window(ev::visibilitychange, move |_| session.set_tab_hidden(browser::is_tab_hidden()));
     // The web UI's own changes to the URL use `replaceState`, which doesn't fire this event.
     listen_on_window(ev::hashchange, move |_| apply_url(session, &browser::hash()));
-    listen_on_window(ev::beforeunload, move |event| {
-        if untrack(|| session.has_unsaved_input()) {
-            event.prevent_default();
-        }
-    });
+    input::unsaved::warn_before_reload(session);
     let is_dragging = RwSignal::new(false);
     input::drops::accept_drops(session, is_dragging);
     input::drops::accept_pastes(session);

@@ -21,7 +21,7 @@ use ringside_cluster::follow::FollowedCluster;
 use ringside_cluster::history::RingFrame;
 use ringside_cluster::poller::Poller;
 use ringside_cluster::settings::RingSettings;
-use ringside_cluster::watch::{Source, SourceKind, max_heartbeat_gap_for, time_range};
+use ringside_cluster::watch::{Source, max_heartbeat_gap_for, time_range};
 use ringside_components::page::PageContext;
 use ringside_config::release::grouping::layer_rank;
 use ringside_config::setup::{Setup, SetupFile, read_setup};
@@ -435,21 +435,6 @@ impl ClusterSession {
 
     pub(super) fn is_empty(self) -> bool {
         self.example_flags().is_empty()
-    }
-
-    /// Whether a reload would discard something that the page's link doesn't bring back.
-    pub(super) fn has_unsaved_input(self) -> bool {
-        /// A shorter history is soon collected again.
-        const VALUABLE_HISTORY: Duration = Duration::from_secs(300);
-
-        let has_pastes = self.files.read().iter().any(|file| !file.is_example)
-            || self
-                .tracked_sources
-                .read()
-                .iter()
-                .any(|it| !it.is_example && it.source.kind == SourceKind::Given);
-        let history = self.recorded_range().and_then(|(first, last)| last.since(first));
-        has_pastes || self.has_user_input() && self.is_live() && history >= Some(VALUABLE_HISTORY)
     }
 
     /// Whether any input isn't an example.

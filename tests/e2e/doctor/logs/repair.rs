@@ -63,7 +63,7 @@ fn the_runbook_for_one_replica_with_factor_3_leads_to_a_confirmed_repair() {
 
     // The process with factor 1 was recorded an hour before the other.
     paste_ring(&page, LAST_STEP, "01_healthy");
-    page.wait_for_text("main", "older than the one before, so it can’t show a repair");
+    page.wait_for_text("#given-error", "older than the one before, so it can’t show a repair");
     page.wait_for_verdict("act");
 
     paste_into(&page, LAST_STEP, &ring_of("01_healthy").replace("T09:", "T11:"));

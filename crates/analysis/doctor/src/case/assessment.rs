@@ -19,7 +19,7 @@ use ringside_finding::FindingKind;
 
 use super::live::healthy_lead;
 use super::steady::{SteadyVerdict, urgency};
-use super::{ClusterInputs, steps};
+use super::{ClusterInputs, push_flow, steps};
 use crate::rings::facts::overview::ClusterEvidence;
 use crate::rings::{ClusterDiagnosis, Finding, NextStep, RingAssumptions, Verdict};
 use crate::runbook::Steps;
@@ -165,14 +165,17 @@ impl ClusterInputs<'_> {
         let mut latest_verdict = urgency(&diagnosis);
         let mut held_steps = None;
         if let Some(steady) = steady {
-            let pushes = census.counted_traffic().map(|traffic| traffic.totals()[0]);
-            steady.push_flow.add_to(&mut diagnosis, pushes, now);
-            latest_verdict = urgency(&diagnosis);
             if census.watched.has_separate_copies() {
                 steady.confirm_disagreement();
             }
             let kept = steady.postpone(&diagnosis, &census.watched, now);
             diagnosis = kept.unwrap_or_else(|| steady.update(diagnosis, census.request_counts(), now));
+            // This isn't held like other verdicts, because one push refutes it.
+            let pushes = census.counted_traffic().map(|traffic| traffic.totals()[0]);
+            if steady.push_flow.have_stopped(pushes, now) && !diagnosis.verdict.needs_attention() {
+                diagnosis.lead_with(push_flow::stopped());
+                latest_verdict = diagnosis.verdict;
+            }
             steady.remember_steps(&result.situation, &steps);
             held_steps = steady.steps_for(&diagnosis);
         }

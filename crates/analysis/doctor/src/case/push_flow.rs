@@ -5,9 +5,7 @@ use std::time::Duration;
 use ringside_cluster::command::Environment;
 use ringside_cluster::traffic::RequestCounts;
 use ringside_engine::base::time::WallTime;
-use ringside_finding::{Diagnostic, DiagnosticStep, FindingKind, Verdict};
-
-use crate::rings::ClusterDiagnosis;
+use ringside_finding::{Diagnostic, DiagnosticStep, Finding, FindingKind, Verdict};
 
 /// Clients that push without a pause for this long don't usually make one.
 const STEADY: Duration = Duration::from_secs(60);
@@ -19,30 +17,20 @@ const MEMORY: Duration = Duration::from_secs(600);
 #[derive(Debug, Default)]
 pub(super) struct PushFlow(Option<(WallTime, WallTime)>);
 
-impl PushFlow {
-    /// `pushes` is `None` if no counters were read. Any other trouble keeps the headline, as the likelier cause.
-    pub(super) fn add_to(
-        &mut self,
-        diagnosis: &mut ClusterDiagnosis,
-        pushes: Option<RequestCounts>,
-        now: WallTime,
-    ) {
-        if !self.has_stopped(pushes, now) || diagnosis.verdict.needs_attention() {
-            return;
-        }
-        let step =
-            "Unless you have stopped your clients, read their logs, and that of the gateway or ingress";
-        let diagnostic =
-            Diagnostic::new(FindingKind::Stalled, Verdict::CantTell, DiagnosticStep::in_words(step));
-        let mut finding = diagnostic.into_finding(&Environment::default());
-        finding.state("Pushes have stopped arriving.");
-        finding.explain(
-            "They arrived steadily until now. Loki doesn’t see the pushes that fail on their way to it.",
-        );
-        diagnosis.lead_with(finding);
-    }
+pub(super) fn stopped() -> Finding {
+    let step = "Unless you have stopped your clients, read their logs, and that of the gateway or ingress";
+    let diagnostic = Diagnostic::new(FindingKind::Stalled, Verdict::CantTell, DiagnosticStep::in_words(step));
+    let mut finding = diagnostic.into_finding(&Environment::default());
+    finding.state("Pushes have stopped arriving.");
+    finding.explain(
+        "They arrived steadily until now. Loki doesn’t see the pushes that fail on their way to it.",
+    );
+    finding
+}
 
-    fn has_stopped(&mut self, pushes: Option<RequestCounts>, now: WallTime) -> bool {
+impl PushFlow {
+    /// `pushes` is `None` if no counters were read.
+    pub(super) fn have_stopped(&mut self, pushes: Option<RequestCounts>, now: WallTime) -> bool {
         let Some(pushes) = pushes else { return false };
         let pause = self.0.and_then(|(_, last)| now.since(last)).unwrap_or(MEMORY);
         if pushes != RequestCounts::default() {
@@ -71,7 +59,7 @@ mod tests {
             counts
         };
         (0..900)
-            .filter(|&second| flow.has_stopped(Some(counts(second)), WallTime::from_unix_secs(second)))
+            .filter(|&second| flow.have_stopped(Some(counts(second)), WallTime::from_unix_secs(second)))
             .collect()
     }
 

@@ -12,3 +12,4 @@ pub(super) mod new_ring;
 pub(super) mod ring_pages;
 pub(super) mod saved_pages;
 pub(super) mod table;
+pub(crate) mod unsaved;

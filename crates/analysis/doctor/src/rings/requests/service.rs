@@ -99,6 +99,10 @@ pub(crate) fn check<'a>(
             text.explain("No input shows the replication factor, so Loki’s default is assumed.");
         }
         evidence.add_warnings(text, &assessment);
+        // Failing requests put this finding before the one about the hung pod, which mustn't hide the repair.
+        if verdict == Verdict::Act && let [only] = lost[..] && evidence.is_hung_entry_point(only) {
+            text.fix = evidence.advice_to_replace(&only.id);
+        }
         if let Some(scenario) = evidence.scenario_for(&assessment, verdict) {
             text.scenario = Some(scenario.to_owned());
         }
