@@ -128,7 +128,7 @@ fn a_fault_on_the_way_to_the_ingesters_leads_with_the_step_that_repairs_it() {
             "ACT NOW\nThe gateway is down",
             "delete pod loki-gateway-",
         ),
-        ("kubelet/no-read-pods.tar.gz", "ACT NOW\nThere are no read pods (loki-read)", "get deployments"),
+        ("kubelet/no-read-pods.tar.gz", "ACT NOW\nThere are no read pods (loki-read)", "get events"),
         ("kubelet/hung-pod.tar.gz", "ACT NOW\nloki-write-1", "delete pod loki-write-1 --grace-period=10"),
     ]);
     let text = output(&["check", "kubelet/gateway-down-old-errors.tar.gz"], "");

@@ -91,15 +91,12 @@ fn missing_read_deployment(census: &PodCensus) -> Option<String> {
 }
 
 fn no_read_pods<'a>(deployment: String) -> Diagnostic<'a> {
-    let step =
-        DiagnosticStep::new(format!("See how many replicas {deployment} has"), Action::ListDeployments);
+    let step = format!("See whether {deployment} was scaled down, or can’t create its pods");
+    let step = DiagnosticStep::new(step, Action::ListEvents);
     Diagnostic::new(Kind::MissingComponent, Verdict::Act, step).describe(move |text| {
         text.state(format!("There are no read pods ({deployment}), so queries fail."));
         text.explain("This goes by the names of the pods. The ring of the ingesters doesn’t show it.");
-        text.fix = format!(
-            "If it has 0, scale it up, or set read.replicas in your Helm values. Otherwise, the events of {deployment} \
-             say why its pods aren’t created."
-        );
+        text.fix = "If it has 0 replicas, scale it up, or set read.replicas in your Helm values.".into();
     })
 }
 

@@ -18,7 +18,6 @@ pub enum Action {
     FindLokis,
     ListConfigVersions,
     ListStatefulSets,
-    ListDeployments,
     ListServices,
     ListEndpoints,
     ListAllEndpoints,

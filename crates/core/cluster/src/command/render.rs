@@ -186,7 +186,6 @@ impl Renderer<'_> {
             Action::ListConfigVersions => format!(
                 "{scoped} get pods -o custom-columns=NAME:.metadata.name,STARTED:.status.startTime,CONFIG:.metadata.annotations"
             ),
-            Action::ListDeployments => format!("{scoped} get deployments"),
             Action::ListStatefulSets => format!("{scoped} get statefulsets -o wide"),
             Action::ListServices => format!("{scoped} get svc"),
             Action::ListEndpoints => format!("{scoped} get endpoints"),
